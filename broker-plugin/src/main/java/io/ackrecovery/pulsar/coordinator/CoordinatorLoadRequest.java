@@ -242,7 +242,7 @@ final class CoordinatorLoadRequest implements LoadRequest {
 
     @Override
     public void recovered() {
-        Stages.call(store::publish).exceptionally(failure -> {
+        Stages.call(() -> store.publish(supervision.clock())).exceptionally(failure -> {
             fail(failure);
             return null;
         });
@@ -289,24 +289,21 @@ final class CoordinatorLoadRequest implements LoadRequest {
     @Override
     public void endGivenUp() {
         if (answer.isDone() && !checksGivenUp.getAndSet(true)) {
-            calls.run(this::endAgain).whenComplete((none, logged) -> checksGivenUp.set(false));
+            calls.run(() -> store.endGivenUp(this::endAgain)).whenComplete((none, logged) -> checksGivenUp.set(false));
         }
     }
 
-    private void endAgain() {
-        for (TxnMeta transaction : store.givenUp(supervision.clock().millis())) {
-            TxnStatus status = transaction.status();
-            if (status == TxnStatus.COMMITTED || status == TxnStatus.ABORTED) {
-                // A slow attempt has ended it since the check.
-                continue;
-            }
-            LOG.info("Ending transaction {} again, which the broker had given up", transaction.id());
-            if (status == TxnStatus.OPEN) {
-                broker.getTransactionMetadataStoreService().endTransactionForTimeout(transaction.id());
-            } else {
-                end(transaction.id(), status == TxnStatus.COMMITTING);
-            }
+    private CompletableFuture<Void> endAgain(TxnMeta transaction) {
+        TxnStatus status = transaction.status();
+        if (status == TxnStatus.COMMITTED || status == TxnStatus.ABORTED) {
+            // A slow attempt has ended it since the check.
+            return CompletableFuture.completedFuture(null);
         }
+        LOG.info("Ending transaction {} again, which the broker had given up", transaction.id());
+        return status == TxnStatus.OPEN
+                ? broker.getTransactionMetadataStoreService()
+                        .endTransaction(transaction.id(), TxnAction.ABORT_VALUE, true)
+                : end(transaction.id(), status == TxnStatus.COMMITTING);
     }
 
     /** Unloads the coordinator if it is loaded, and loads it without waiting for a client. */

@@ -16,7 +16,6 @@ import io.ackrecovery.pulsar.logs.Cursors;
 import io.ackrecovery.pulsar.logs.ForgottenTransactions;
 import io.ackrecovery.pulsar.logs.LoadRequest;
 import io.ackrecovery.pulsar.logs.StoredDecisions;
-import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.pulsar.runtime.BrokerSupervisions;
 import io.ackrecovery.store.CoordinatorTransactions;
 import io.ackrecovery.store.CoordinatorTransactions.Unfinished;
@@ -29,6 +28,7 @@ import io.ackrecovery.supervisor.policy.Ticker;
 import io.netty.buffer.Unpooled;
 import io.netty.util.Timer;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -36,7 +36,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
@@ -73,7 +73,8 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
     private final TransactionStore store;
     private final StoredCommits commits;
     private final Tracker tracker;
-    private final Optional<SkippedTopic> topics;
+    private final SkippedTopic topics;
+    private final boolean guardsTopics;
     private final Optional<GivenUpEnd> givenUp;
     private final CoordinatorTransactions transactions = new CoordinatorTransactions(this);
     private volatile CoordinatorLoadRequest load;
@@ -109,7 +110,8 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
                 ? Optional.of(new GivenUpEnd(requestTimeout, Ticker.system()))
                 : Optional.empty();
         store = new TransactionStore(id, this, timeouts, ids, maxActive, commits, givenUp);
-        topics = guards.contains(Guard.SKIPPED_TOPIC) ? Optional.of(new SkippedTopic(broker, store)) : Optional.empty();
+        topics = new SkippedTopic(broker, store);
+        guardsTopics = guards.contains(Guard.SKIPPED_TOPIC);
     }
 
     TransactionNumbers numbers() {
@@ -155,16 +157,26 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
     /** The broker calls this before it sends the end-transaction requests to the topics, and again when they have succeeded. */
     @Override
     public CompletableFuture<Position> append(TransactionMetadataEntry record) {
-        if (topics.isEmpty() || record.getMetadataOp() != TransactionMetadataOp.UPDATE) {
+        if (record.getMetadataOp() != TransactionMetadataOp.UPDATE) {
             return appendInOrder(record);
         }
         TxnID transaction = new TxnID(record.getTxnidMostBits(), record.getTxnidLeastBits());
         boolean commit = record.getNewStatus() == TxnStatus.COMMITTED;
         if (commit || record.getNewStatus() == TxnStatus.ABORTED) {
-            return topics.get().confirm(transaction, commit).thenCompose(confirmed -> appendInOrder(record));
+            return confirm(transaction, commit).thenCompose(confirmed -> appendInOrder(record));
         }
-        topics.get().begin(transaction);
+        if (guardsTopics) {
+            topics.begin(transaction);
+        }
         return appendInOrder(record);
+    }
+
+    /** A guard's repetition leaves out no topic, also if the guard {@code skipped-topic} was turned off. */
+    private CompletableFuture<Void> confirm(TxnID transaction, boolean commit) {
+        if (givenUp.isPresent() && givenUp.get().isRepeating(transaction) && !Guard.SKIPPED_TOPIC.isFixedInPulsar()) {
+            return topics.confirmInAll(transaction, commit);
+        }
+        return guardsTopics ? topics.confirm(transaction, commit) : CompletableFuture.completedFuture(null);
     }
 
     /**
@@ -230,15 +242,14 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
                 .toList();
     }
 
-    /** See {@link GivenUpEnd#check}. */
-    List<TxnMeta> givenUp(long now) {
-        Predicate<TxnID> isInDoubt = id -> inDoubt == null || inDoubt.contains(TxnIds.fromPulsar(id));
-        return givenUp.map(guard -> guard.check(store.unfinished(), now, isInDoubt))
-                .orElse(List.of());
+    /** Makes an attempt to end each transaction that {@link GivenUpEnd#check} returns. */
+    void endGivenUp(Function<TxnMeta, CompletableFuture<Void>> attempt) {
+        givenUp.ifPresent(guard -> guard.check(store.unfinished())
+                .forEach(transaction -> guard.repeat(transaction.id(), () -> attempt.apply(transaction))));
     }
 
     /** Gives the replayed transactions to the store, which becomes ready. */
-    CompletableFuture<Void> publish() {
+    CompletableFuture<Void> publish(InstantSource clock) {
         DroppedLedgers.of(getManagedLedger()).forEach(transactions::onDropped);
         List<Unfinished> unfinished = transactions.finish();
         inDoubt = unfinished.stream()
@@ -249,6 +260,7 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
             transactions.deleteGaps(unfinished);
             unfinished.forEach(this::publish);
             takeBack(unfinished);
+            store.ages().onLoaded(clock.millis());
             replay.replayComplete();
         });
     }

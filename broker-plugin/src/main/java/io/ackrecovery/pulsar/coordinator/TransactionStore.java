@@ -2,8 +2,10 @@ package io.ackrecovery.pulsar.coordinator;
 
 import io.ackrecovery.pulsar.guard.GivenUpEnd;
 import io.ackrecovery.pulsar.logs.StoredDecisions;
+import io.ackrecovery.pulsar.logs.TransactionAges;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.supervisor.policy.Ticker;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -21,10 +23,12 @@ import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
  * Pulsar's own store of a coordinator's transactions, whose answers pass through {@link GivenUpEnd},
  * and which aborts none of the {@link StoredCommits}.
  */
-final class TransactionStore extends MLTransactionMetadataStore implements StoredDecisions.Listener {
+final class TransactionStore extends MLTransactionMetadataStore
+        implements StoredDecisions.Listener, TransactionAges.Source {
 
     private final StoredCommits commits;
     private final Optional<GivenUpEnd> givenUp;
+    private final TransactionAges ages = new TransactionAges(Ticker.system());
 
     TransactionStore(
             TransactionCoordinatorID id,
@@ -40,6 +44,23 @@ final class TransactionStore extends MLTransactionMetadataStore implements Store
     }
 
     @Override
+    public CompletableFuture<TxnID> newTransaction(long timeout, String owner) {
+        return super.newTransaction(timeout, owner).thenApply(begun -> {
+            ages.onBegun(begun);
+            // A very short timeout may have ended it already.
+            if (super.getTxnMeta(begun).isCompletedExceptionally()) {
+                ages.onEnded(begun);
+            }
+            return begun;
+        });
+    }
+
+    @Override
+    public TransactionAges ages() {
+        return ages;
+    }
+
+    @Override
     public CompletableFuture<TxnMeta> getTxnMeta(TxnID transaction) {
         CompletableFuture<TxnMeta> stored = super.getTxnMeta(transaction);
         return givenUp.map(guard -> guard.onRead(transaction, stored)).orElse(stored);
@@ -52,7 +73,13 @@ final class TransactionStore extends MLTransactionMetadataStore implements Store
             return CompletableFuture.failedFuture(new InvalidTxnStatusException(
                     "An operator has committed transaction " + transaction + "; end it as find-hanging says"));
         }
+        if (isTimeout) {
+            givenUp.ifPresent(guard -> super.getTxnMeta(transaction).thenAccept(guard::onTimeout));
+        }
         CompletableFuture<Void> stored = super.updateTxnStatus(transaction, next, expected, isTimeout);
+        if (next == TxnStatus.COMMITTED || next == TxnStatus.ABORTED) {
+            stored.thenRun(() -> ages.onEnded(transaction));
+        }
         return givenUp.map(guard -> guard.onUpdate(transaction, next, stored)).orElse(stored);
     }
 

@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.guard;
 
+import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.supervisor.policy.Ticker;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.commons.lang3.ObjectUtils;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.transaction.coordinator.TxnMeta;
@@ -26,6 +27,9 @@ import org.slf4j.LoggerFactory;
  * overtaken, Pulsar would fail it with "transaction not found". So this remembers each transaction that it has returned
  * until the coordinator is unloaded, as long as a stock coordinator keeps one that it has given up. Every request to end
  * it in the same way then succeeds, and queries find that it has ended.
+ *
+ * <p>This only finishes what Pulsar has decided. It reads no wall clock: a transaction has timed out when Pulsar's timer
+ * has tried to abort it.
  */
 public final class GivenUpEnd {
 
@@ -37,11 +41,20 @@ public final class GivenUpEnd {
     /** A client's default operation timeout. */
     private static final Duration LEAST_PATIENCE = Duration.ofSeconds(30);
 
+    /** The longest pause between two repetitions: 16 minutes by default. */
+    private static final int MAX_CHECKS = 32;
+
     private final Duration patience;
     private final Ticker ticker;
 
     /** Pulsar's own object until a check finds that the transaction has ended, and then a small copy. */
     private final Map<TxnID, TxnMeta> remembered = new ConcurrentHashMap<>();
+
+    /** What Pulsar's timer has tried to abort, until a check finds that it is no longer open. */
+    private final Map<TxnID, TxnMeta> timedOut = new ConcurrentHashMap<>();
+
+    /** By transaction: how many repetitions of this guard are running. */
+    private final Map<TxnID, Integer> repeating = new ConcurrentHashMap<>();
 
     private long lastCheckNanos;
     private boolean hasWarned;
@@ -96,6 +109,24 @@ public final class GivenUpEnd {
         });
     }
 
+    /** Pulsar's timer is about to abort the transaction. Thread-safe. */
+    public void onTimeout(TxnMeta transaction) {
+        timedOut.put(transaction.id(), transaction);
+    }
+
+    /** Runs the attempt to end a transaction that {@link #check} has returned. Thread-safe. */
+    public void repeat(TxnID id, Supplier<CompletableFuture<Void>> attempt) {
+        repeating.merge(id, 1, Integer::sum);
+        Stages.call(attempt)
+                .whenComplete((none, loggedByTheBroker) ->
+                        repeating.computeIfPresent(id, (same, count) -> count == 1 ? null : count - 1));
+    }
+
+    /** Whether an attempt to end the transaction may be this guard's, and not a client's. Thread-safe. */
+    public boolean isRepeating(TxnID id) {
+        return repeating.containsKey(id);
+    }
+
     private void onAttempt(TxnID transaction) {
         Silence silence = ending.get(transaction);
         if (silence != null) {
@@ -104,13 +135,10 @@ public final class GivenUpEnd {
     }
 
     /**
-     * Returns each transaction at the 1st, 2nd, 4th, 8th, ... check that finds no attempt to end it for long enough.
-     * Not thread-safe.
-     *
-     * @param now milliseconds since 1970
-     * @param inDoubt the transactions that must stay open after their timeout
+     * Returns each transaction at the 1st, 2nd, 4th, ..., 32nd, 64th, 96th, ... check that finds no attempt to end it
+     * for long enough. Not thread-safe.
      */
-    public List<TxnMeta> check(List<TxnMeta> unfinished, long now, Predicate<TxnID> inDoubt) {
+    public List<TxnMeta> check(List<TxnMeta> unfinished) {
         long nanos = ticker.nanos();
         // Checks pass through a queue, so one that is early by a hundredth of its interval still counts.
         Duration enough = patience.minusNanos(Math.min(nanos - lastCheckNanos, LEAST_PATIENCE.toNanos()) / 100);
@@ -121,7 +149,7 @@ public final class GivenUpEnd {
             TxnStatus status = transaction.status();
             if (status == TxnStatus.COMMITTING
                     || status == TxnStatus.ABORTING
-                    || status == TxnStatus.OPEN && hasTimedOut(transaction, now) && !inDoubt.test(transaction.id())) {
+                    || status == TxnStatus.OPEN && timedOut.containsKey(transaction.id())) {
                 Silence silence = ending.getOrDefault(transaction.id(), new Silence(nanos));
                 found.put(transaction.id(), silence);
                 if (silence.isDue(nanos, enough) && remember(transaction)) {
@@ -131,6 +159,7 @@ public final class GivenUpEnd {
         }
         ending.keySet().forEach(id -> remembered.computeIfPresent(id, (same, known) -> shrink(known)));
         ending = found;
+        timedOut.values().removeIf(transaction -> transaction.status() != TxnStatus.OPEN);
         return due;
     }
 
@@ -150,11 +179,6 @@ public final class GivenUpEnd {
 
     private static TxnMeta shrink(TxnMeta transaction) {
         return TransactionCopy.isFinal(transaction.status()) ? TransactionCopy.of(transaction) : transaction;
-    }
-
-    /** {@code getTimeoutAt} is a duration. */
-    private static boolean hasTimedOut(TxnMeta transaction, long now) {
-        return now - transaction.getOpenTimestamp() > transaction.getTimeoutAt();
     }
 
     private static final class Silence {
@@ -178,7 +202,7 @@ public final class GivenUpEnd {
                 return false;
             }
             checks++;
-            return Integer.bitCount(checks) == 1;
+            return Integer.bitCount(checks) == 1 || checks % MAX_CHECKS == 0;
         }
     }
 }

@@ -4,6 +4,7 @@ import static io.ackrecovery.pulsar.logs.LowWaterMarks.KEEP_OTHERS;
 
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
+import io.ackrecovery.pulsar.logs.Namespaces;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,9 +19,9 @@ import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.loadbalance.extensions.ExtensibleLoadManagerImpl;
 import org.apache.pulsar.broker.namespace.NamespaceEphemeralData;
 import org.apache.pulsar.broker.namespace.NamespaceService;
+import org.apache.pulsar.broker.service.BrokerServiceException.NotAllowedException;
 import org.apache.pulsar.client.api.transaction.TransactionBufferClient;
 import org.apache.pulsar.client.api.transaction.TxnID;
-import org.apache.pulsar.common.naming.NamespaceName;
 import org.apache.pulsar.common.naming.TopicName;
 import org.apache.pulsar.transaction.coordinator.TransactionMetadataStore;
 import org.apache.pulsar.transaction.coordinator.TransactionSubscription;
@@ -50,7 +51,7 @@ public final class SkippedTopic {
 
     /**
      * Must be called when all requests have succeeded. Fails if a topic cannot be reached; the broker then retries all
-     * of them after a second.
+     * of them after a second. As in Pulsar, a topic is left out if its namespace has left this Pulsar cluster.
      */
     public CompletableFuture<Void> confirm(TxnID id, boolean commit) {
         // Missing after a restart of the coordinator.
@@ -61,8 +62,19 @@ public final class SkippedTopic {
                 .thenCompose(transaction -> earlier.thenCombine(owners(transaction), this::keepUnchanged)
                         .thenCompose(unchanged -> {
                             ending.replace(id, earlier, CompletableFuture.completedFuture(unchanged));
-                            return sendAgain(transaction, commit, unchanged.keySet());
+                            return sendAgain(transaction, commit, unchanged.keySet(), true);
                         }))
+                .thenRun(() -> ending.remove(id));
+    }
+
+    /**
+     * Like {@link #confirm}, for an end that {@link GivenUpEnd} repeats. Pulsar would have left the transaction
+     * unfinished, so every topic that exists must answer: a namespace that has left can return. Needs no {@link #begin}.
+     */
+    public CompletableFuture<Void> confirmInAll(TxnID id, boolean commit) {
+        return coordinator
+                .getTxnMeta(id)
+                .thenCompose(transaction -> sendAgain(transaction, commit, Set.of(), false))
                 .thenRun(() -> ending.remove(id));
     }
 
@@ -85,7 +97,8 @@ public final class SkippedTopic {
                         : now == before);
     }
 
-    private CompletableFuture<Void> sendAgain(TxnMeta transaction, boolean commit, Set<String> reached) {
+    private CompletableFuture<Void> sendAgain(
+            TxnMeta transaction, boolean commit, Set<String> reached, boolean mayLeaveOut) {
         TransactionBufferClient client = broker.getTransactionBufferClient();
         long most = transaction.id().getMostSigBits();
         long least = transaction.id().getLeastSigBits();
@@ -99,6 +112,7 @@ public final class SkippedTopic {
             requests.add(deliveredOrGone(
                     topic,
                     true,
+                    mayLeaveOut,
                     commit
                             ? client.commitTxnOnTopic(topic, most, least, lowWaterMark)
                             : client.abortTxnOnTopic(topic, most, least, lowWaterMark)));
@@ -112,6 +126,7 @@ public final class SkippedTopic {
             requests.add(deliveredOrGone(
                     topic,
                     false,
+                    mayLeaveOut,
                     commit
                             ? client.commitTxnOnSubscription(topic, name, most, least, lowWaterMark)
                             : client.abortTxnOnSubscription(topic, name, most, least, lowWaterMark)));
@@ -122,18 +137,33 @@ public final class SkippedTopic {
     /**
      * The result of a skipped request is null. An unload can take any time, so only the metadata store can show that
      * the topic is gone.
+     *
+     * @param mayLeaveOut whether a topic counts as gone while its namespace is not in this Pulsar cluster
      */
     private CompletableFuture<Void> deliveredOrGone(
-            String topic, boolean needsMarker, CompletableFuture<TxnID> request) {
+            String topic, boolean needsMarker, boolean mayLeaveOut, CompletableFuture<TxnID> request) {
         CompletableFuture<Void> delivered = request.thenCompose(result -> result == null
                 ? CompletableFuture.failedFuture(new ManagedLedgerException("topic " + topic + " is being moved"))
                 : CompletableFuture.completedFuture(null));
         return delivered.exceptionallyCompose(failure -> mayExist(topic)
-                .thenCombine(mayBeServed(topic), Boolean::logicalAnd)
                 .thenCombine(
                         needsMarker ? isTerminated(topic) : CompletableFuture.completedFuture(false),
                         (exists, terminated) -> exists && !terminated)
-                .thenCompose(canEnd -> canEnd ? delivered : CompletableFuture.completedFuture(null)));
+                .thenCompose(canEnd -> canEnd
+                        ? Namespaces.hasLeft(broker, topic)
+                                .thenCompose(hasLeft -> hasLeft ? afterLeaving(topic, mayLeaveOut) : delivered)
+                        : CompletableFuture.completedFuture(null)));
+    }
+
+    /**
+     * The broker does not retry this failure. The namespace may never return, and each retry would write a marker to
+     * the other topics.
+     */
+    private static CompletableFuture<Void> afterLeaving(String topic, boolean mayLeaveOut) {
+        return mayLeaveOut
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.failedFuture(new NotAllowedException("The transaction cannot end while topic "
+                        + topic + " " + Namespaces.HAS_LEFT + "; see pulsar-admin ack-recovery diagnose"));
     }
 
     /** No repetition can store a marker in such a topic. */
@@ -150,26 +180,6 @@ public final class SkippedTopic {
                 .getTopicResources()
                 .persistentTopicExists(TopicName.get(topic))
                 .exceptionally(unknown -> true);
-    }
-
-    /** No broker acquires a namespace whose policies exclude this Pulsar cluster, although its topics still exist. */
-    private CompletableFuture<Boolean> mayBeServed(String topic) {
-        NamespaceName namespace = TopicName.get(topic).getNamespaceObject();
-        if (!isPlacedByPolicies(namespace.toString())) {
-            return CompletableFuture.completedFuture(true);
-        }
-        return broker.getPulsarResources()
-                .getNamespaceResources()
-                .getPoliciesAsync(namespace)
-                .thenApply(policies -> policies.isEmpty()
-                        || broker.getBrokerService().isCurrentClusterAllowed(namespace, policies.get()))
-                .exceptionally(unknown -> true);
-    }
-
-    /** Pulsar 4.0 also has names of three parts. Unless the second is "global", it names the Pulsar cluster. */
-    static boolean isPlacedByPolicies(String namespace) {
-        String[] parts = namespace.split("/", -1);
-        return parts.length == 2 || parts[1].equalsIgnoreCase("global");
     }
 
     /** Runs twice for every transaction, where streams would cost more than the lookups. */

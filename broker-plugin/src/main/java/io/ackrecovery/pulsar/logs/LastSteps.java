@@ -1,11 +1,14 @@
 package io.ackrecovery.pulsar.logs;
 
+import io.ackrecovery.supervisor.policy.Ticker;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import io.ackrecovery.supervisor.status.RecoveryStatus;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -17,8 +20,17 @@ public final class LastSteps {
     /** In place of the bookie that a recovery waits for. */
     public static final String OWNER = "Pulsar to take over the replayed state";
 
-    private Map<String, Long> seen = Map.of();
+    private final Ticker ticker;
+    private Map<String, Long> seenNanos = Map.of();
     private volatile Map<String, Long> stuck = Map.of();
+
+    public LastSteps() {
+        this(Ticker.system());
+    }
+
+    LastSteps(Ticker ticker) {
+        this.ticker = ticker;
+    }
 
     /**
      * Every load passes through this step, so a log counts only from the second check that finds it.
@@ -28,17 +40,20 @@ public final class LastSteps {
      */
     public void check(Set<String> unready, long now, Consumer<String> changed) {
         Map<String, Long> before = stuck;
-        Map<String, Long> found = new HashMap<>(seen);
+        Map<String, Long> found = new HashMap<>(seenNanos);
         found.keySet().retainAll(unready);
-        stuck = Map.copyOf(found);
-        unready.forEach(log -> found.putIfAbsent(log, now));
-        seen = found;
+        long nanos = ticker.nanos();
+        stuck = found.entrySet().stream()
+                .collect(Collectors.toUnmodifiableMap(
+                        Map.Entry::getKey, each -> now - TimeUnit.NANOSECONDS.toMillis(nanos - each.getValue())));
+        unready.forEach(log -> found.putIfAbsent(log, nanos));
+        seenNanos = found;
         Stream.concat(before.keySet().stream(), stuck.keySet().stream())
                 .filter(log -> before.containsKey(log) != stuck.containsKey(log))
                 .forEach(changed);
     }
 
-    /** Each log with the time of the first check that has found it. */
+    /** Each log with the time of the first check that has found it, by the wall clock of the last check. */
     public Map<String, Long> stuck() {
         return stuck;
     }

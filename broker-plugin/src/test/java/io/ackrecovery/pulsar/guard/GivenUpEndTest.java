@@ -28,22 +28,21 @@ class GivenUpEndTest {
     /** The default between two checks. */
     private static final long INTERVAL = 30_000;
 
-    private final List<TxnID> inDoubt = new ArrayList<>();
     private final List<TxnMeta> unfinished = new ArrayList<>();
     private final Map<TxnID, TxnStatus> statuses = new HashMap<>();
     private long nanos;
     private GivenUpEnd guard = new GivenUpEnd(Duration.ofSeconds(3), () -> nanos);
 
     @Test
-    void aTransactionThatTheBrokerHasGivenUpIsReturnedAfterPausesThatDouble() {
+    void aTransactionThatTheBrokerHasGivenUpIsReturnedAfterPausesThatDoubleUpToALimit() {
         add(TxnStatus.ABORTING);
         List<Integer> returned = new ArrayList<>();
-        for (int check = 0; check <= 20; check++) {
+        for (int check = 0; check <= 100; check++) {
             if (!givenUp(check * INTERVAL).isEmpty()) {
                 returned.add(check);
             }
         }
-        assertThat(returned).containsExactly(1, 2, 4, 8, 16);
+        assertThat(returned).containsExactly(1, 2, 4, 8, 16, 32, 64, 96);
     }
 
     @ParameterizedTest
@@ -76,24 +75,44 @@ class GivenUpEndTest {
     }
 
     @Test
-    void anOpenTransactionIsReturnedOneIntervalAfterItsTimeoutUnlessItIsInDoubt() {
+    void anOpenTransactionIsReturnedOnlyAfterPulsarsTimerHasTriedToAbortIt() {
         TxnID timedOut = add(TxnStatus.OPEN);
-        inDoubt.add(add(TxnStatus.OPEN));
-        assertThat(givenUp(0)).isEmpty();
-        assertThat(givenUp(TIMEOUT)).isEmpty();
-        assertThat(givenUp(TIMEOUT + 1)).isEmpty();
-        assertThat(givenUp(TIMEOUT + 1 + INTERVAL)).extracting(TxnMeta::id).containsExactly(timedOut);
+        add(TxnStatus.OPEN);
+        for (int check = 0; check < 10; check++) {
+            assertThat(givenUp(check * INTERVAL)).isEmpty();
+        }
+
+        guard.onTimeout(unfinished.get(0));
+
+        assertThat(givenUp(10 * INTERVAL)).isEmpty();
+        assertThat(givenUp(11 * INTERVAL)).extracting(TxnMeta::id).containsExactly(timedOut);
     }
 
     @Test
-    void aStepOfTheWallClockNeitherShortensNorExtendsTheWait() {
-        TxnID ending = add(TxnStatus.COMMITTING);
-        assertThat(guard.check(unfinished, 10 * INTERVAL, inDoubt::contains)).isEmpty();
-        assertThat(guard.check(unfinished, 20 * INTERVAL, inDoubt::contains)).isEmpty();
-        nanos = Duration.ofMillis(INTERVAL).toNanos();
-        assertThat(guard.check(unfinished, 0, inDoubt::contains))
-                .extracting(TxnMeta::id)
-                .containsExactly(ending);
+    void aTransactionThatHasTimedOutIsReleasedAfterItsEnd() {
+        TxnID id = add(TxnStatus.OPEN);
+        guard.onTimeout(unfinished.get(0));
+        statuses.put(id, TxnStatus.ABORTED);
+        WeakReference<TxnMeta> ofPulsar = new WeakReference<>(unfinished.remove(0));
+
+        givenUp(0);
+
+        System.gc();
+        assertThat(ofPulsar.get()).isNull();
+    }
+
+    @Test
+    void aTransactionIsBeingRepeatedUntilTheLastAttemptOfTheGuardHasEnded() {
+        TxnID id = add(TxnStatus.COMMITTING);
+        CompletableFuture<Void> slow = new CompletableFuture<>();
+        assertThat(guard.isRepeating(id)).isFalse();
+
+        guard.repeat(id, () -> slow);
+        guard.repeat(id, () -> CompletableFuture.failedFuture(new IllegalStateException()));
+        assertThat(guard.isRepeating(id)).isTrue();
+
+        slow.complete(null);
+        assertThat(guard.isRepeating(id)).isFalse();
     }
 
     @Test
@@ -125,6 +144,7 @@ class GivenUpEndTest {
     })
     void aRefusedChangeSucceedsOnlyIfAnotherAttemptHasMadeIt(TxnStatus actual, String succeeding) {
         TxnID timedOut = add(TxnStatus.OPEN);
+        guard.onTimeout(unfinished.get(0));
         givenUp(TIMEOUT + 1);
         assertThat(givenUp(TIMEOUT + 1 + INTERVAL)).hasSize(1);
         statuses.put(timedOut, actual);
@@ -157,7 +177,7 @@ class GivenUpEndTest {
 
     private List<TxnMeta> givenUp(long now) {
         nanos = Duration.ofMillis(now).toNanos();
-        return guard.check(unfinished, now, inDoubt::contains);
+        return guard.check(unfinished);
     }
 
     /** Pulsar's own class for the state of a transaction is not public. */

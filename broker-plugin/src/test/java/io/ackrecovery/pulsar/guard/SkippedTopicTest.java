@@ -10,12 +10,15 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verifyNoInteractions;
 import static org.mockito.Mockito.when;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.bookkeeper.mledger.ManagedLedgerException;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.namespace.NamespaceEphemeralData;
+import org.apache.pulsar.broker.service.BrokerServiceException.NotAllowedException;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.policies.data.Policies;
 import org.apache.pulsar.metadata.api.MetadataStoreException;
@@ -23,8 +26,6 @@ import org.apache.pulsar.transaction.coordinator.TransactionMetadataStore;
 import org.apache.pulsar.transaction.coordinator.TxnMeta;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class SkippedTopicTest {
 
@@ -91,10 +92,23 @@ class SkippedTopicTest {
         assertThat(confirm(null, true)).isCompleted();
     }
 
-    @ParameterizedTest
-    @CsvSource({"public/default, true", "public/global/default, true", "public/east/default, false"})
-    void policiesDecideUnlessTheNameHasItsPulsarCluster(String namespace, boolean decide) {
-        assertThat(SkippedTopic.isPlacedByPolicies(namespace)).isEqualTo(decide);
+    @Test
+    void aRepetitionTrustsNoOwnerAndLeavesOutOnlyADeletedTopic() {
+        answer(null, true);
+        assertThat(guard.confirmInAll(FIRST, true))
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withCauseInstanceOf(ManagedLedgerException.class);
+
+        givePolicies(completedFuture(Optional.of(new Policies())), false);
+        assertThat(guard.confirmInAll(FIRST, true))
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withCauseInstanceOf(NotAllowedException.class)
+                .withMessageContaining(TOPIC);
+
+        answer(null, false);
+        assertThat(guard.confirmInAll(FIRST, true)).isCompleted();
     }
 
     private void givePolicies(CompletableFuture<Optional<Policies>> policies, boolean isAllowed) {
@@ -108,12 +122,16 @@ class SkippedTopicTest {
                 .thenReturn(completedFuture(Optional.of(new NamespaceEphemeralData())));
     }
 
-    /** The result of a skipped request is null. */
     private CompletableFuture<Void> confirm(TxnID result, boolean topicExists) {
+        answer(result, topicExists);
+        return guard.confirm(FIRST, true);
+    }
+
+    /** The result of a skipped request is null. */
+    private void answer(TxnID result, boolean topicExists) {
         when(broker.getTransactionBufferClient().commitTxnOnTopic(TOPIC, 0, 1, KEEP_OTHERS))
                 .thenReturn(completedFuture(result));
         when(broker.getPulsarResources().getTopicResources().persistentTopicExists(any()))
                 .thenReturn(completedFuture(topicExists));
-        return guard.confirm(FIRST, true);
     }
 }

@@ -2,23 +2,29 @@ package io.ackrecovery.lines;
 
 import static io.ackrecovery.it.support.DirectSubscription.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Coordinators;
+import io.ackrecovery.it.support.HangingResource;
+import io.ackrecovery.it.support.LogLines;
 import io.ackrecovery.it.support.OperatorShell;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.TransactionClient;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.broker.namespace.NamespaceService;
 import org.apache.pulsar.client.admin.PulsarAdmin;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.MessageId;
+import org.apache.pulsar.client.api.SubscriptionType;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.TxnAction;
@@ -26,6 +32,7 @@ import org.apache.pulsar.common.naming.NamespaceName;
 import org.apache.pulsar.common.naming.TopicName;
 import org.apache.pulsar.common.policies.data.ClusterData;
 import org.apache.pulsar.common.policies.data.TenantInfo;
+import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -86,6 +93,113 @@ class UnservedTopicIT {
         }
     }
 
+    /** A stock coordinator leaves the transaction committing, and ends it in both topics when its client asks again. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "skipped-topic"})
+    void aRepeatedCommitReachesANamespaceThatReturns(String disabledGuards) throws Exception {
+        try (RunningBroker broker = runQuickly(conf -> {
+            conf.getProperties().setProperty("ackRecoveryHangingEnabled", "false");
+            conf.getProperties().setProperty("ackRecoveryBrokerDisabledGuards", disabledGuards);
+        })) {
+            TxnID transaction = sendToBoth(broker, "returns" + disabledGuards);
+            giveUp(broker, transaction, true);
+            takeOff(broker);
+            awaitRepetitions(broker, transaction);
+
+            place(broker, HERE);
+            broker.client().end(transaction, true);
+
+            passLowWaterMark(broker);
+            assertThat(delivered(broker, unserved)).containsExactly(0, 1);
+            assertThat(delivered(broker, other)).containsExactly(0);
+        }
+    }
+
+    /** Once the coordinator has forgotten the transaction, {@code ended-holder} would abort its acknowledgement. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRepeatedEndReachesASubscriptionThatReturnsWithoutItsClient(boolean commit) throws Exception {
+        try (RunningBroker broker =
+                runQuickly(conf -> conf.getProperties().setProperty("ackRecoveryHangingEnabled", "false"))) {
+            createTopics(broker, "holder-" + commit);
+            broker.client().produce(unserved, 2);
+            Transaction transaction = broker.client().begin();
+            acknowledgeFirst(broker, transaction);
+            broker.client().produce(other, transaction, 0, 1);
+            giveUp(broker, transaction.getTxnID(), commit);
+            takeOff(broker);
+            awaitRepetitions(broker, transaction.getTxnID());
+            assertThat(hasEnded(broker, transaction.getTxnID())).isFalse();
+
+            place(broker, HERE);
+
+            Pause.until(() -> hasEnded(broker, transaction.getTxnID()));
+            assertThat(delivered(broker, unserved)).isEqualTo(commit ? List.of(1) : List.of(0, 1));
+            assertThat(delivered(broker, other)).isEqualTo(commit ? List.of(0) : List.of());
+        }
+    }
+
+    @Test
+    void aClientsOwnRepetitionDoesNotWaitWhereStockDoesNot() throws Exception {
+        assumeFalse(Release.isAtLeast("5.0.2"), "Pulsar itself waits");
+        try (RunningBroker broker = runQuickly(conf -> {});
+                LogLines lines = LogLines.withBroker()) {
+            TxnID transaction = sendToBoth(broker, "own");
+            giveUp(broker, transaction, true);
+            takeOff(broker);
+            Coordinators.of(broker.broker()).shortenPatience(0, Duration.ofSeconds(3));
+            Pause.until(() -> lines.all().stream().anyMatch(line -> line.startsWith("End transaction fail")));
+            Coordinators.of(broker.broker()).shortenPatience(0, Duration.ofHours(1));
+
+            // Pulsar logs the failure of the guard's attempt just before that attempt ends.
+            Pause.until(() -> end(broker, transaction, true)
+                    .handle((none, failure) -> failure == null)
+                    .get());
+
+            assertThat(delivered(broker, other)).containsExactly(0);
+        }
+    }
+
+    /** The next attempt would load the topic on a broker that has acquired its namespace, and Pulsar would delete it. */
+    @Test
+    void theToolsAcquireNoNamespaceThatHasLeftAndTheirStepsEndTheWait() throws Exception {
+        try (RunningBroker broker = runQuickly(HangingResource::configure)) {
+            TxnID transaction = sendToBoth(broker, "checked");
+            takeOff(broker);
+            giveUp(broker, transaction, true);
+            HangingResource hanging = new HangingResource(broker);
+            DiagnosisResource diagnoses = new DiagnosisResource(broker);
+            hanging.awaitHanging(transaction);
+            JsonNode found = hanging.look();
+            assertThat(isAcquired(broker)).isFalse();
+            assertThat(found.toString()).contains("has left this Pulsar cluster");
+
+            awaitRepetitions(broker, transaction);
+            Coordinators.of(broker.broker()).shortenPatience(0, Duration.ofHours(1));
+            diagnoses.ofCluster("transaction_hanging", unserved);
+            assertThat(stepsOfDiagnosis(broker)).contains("Namespace missing local cluster", "set-clusters");
+            OperatorShell shell = new OperatorShell(folder, broker.broker().getWebServiceAddress());
+            assertThat(shell.pasteRefused(LOAD + unserved)).contains("Namespace missing local cluster");
+            assertThat(isAcquired(broker)).isFalse();
+
+            shell.paste("pulsar-admin namespaces set-clusters --clusters " + HERE + " " + namespace);
+            shell.paste(LOAD + unserved);
+            // From 5.0.2, Pulsar's own retries end it.
+            if (!Release.isAtLeast("5.0.2")) {
+                List<String> commands = DiagnosisResource.commands(diagnoses.ofTopic(unserved, "transaction_ending"));
+                assertThat(commands).singleElement().asString().contains("--commit");
+                shell.paste(commands.get(0).contains("--yes") ? commands.get(0) : commands.get(0) + " --yes");
+            }
+
+            Pause.until(() -> hasEnded(broker, transaction));
+            passLowWaterMark(broker);
+        }
+        try (RunningBroker restarted = cluster.run(BrokerCluster.OURS)) {
+            assertThat(delivered(restarted, unserved)).containsExactly(0, 1);
+            assertThat(delivered(restarted, other)).containsExactly(0);
+        }
+    }
+
     @Test
     void aRestartEndsTheWaitForAnUnloadThatHangs() throws Exception {
         TxnID transaction;
@@ -106,14 +220,33 @@ class UnservedTopicIT {
             assertThat(ended).isNotDone();
         }
         try (RunningBroker restarted = cluster.run(BrokerCluster.OURS)) {
-            Pause.until(
-                    () -> !Coordinators.of(restarted.broker()).unfinished(0).contains(transaction.getLeastSigBits()));
+            Pause.until(() -> hasEnded(restarted, transaction));
             assertThat(delivered(restarted, unserved)).containsExactly(0);
             assertThat(delivered(restarted, other)).containsExactly(0);
         }
     }
 
+    private static RunningBroker runQuickly(java.util.function.Consumer<ServiceConfiguration> change) throws Exception {
+        return cluster.run(BrokerCluster.OURS, change.andThen(LiveDefects::configure));
+    }
+
     private TxnID sendToBoth(RunningBroker broker, String tenant) throws Exception {
+        createTopics(broker, tenant);
+        Transaction transaction = broker.client().begin();
+        for (String topic : List.of(unserved, other)) {
+            broker.client().produce(topic, transaction, 0, 1);
+        }
+        return transaction.getTxnID();
+    }
+
+    private void acknowledgeFirst(RunningBroker broker, Transaction transaction) throws Exception {
+        try (Consumer<Integer> consumer = broker.client().subscribe(unserved, SubscriptionType.Failover)) {
+            await(consumer.acknowledgeCumulativeAsync(
+                    TransactionClient.receive(consumer, 1).get(0).getMessageId(), transaction));
+        }
+    }
+
+    private void createTopics(RunningBroker broker, String tenant) throws Exception {
         namespace = tenant + "/shop";
         unserved = "persistent://" + namespace + "/orders";
         other = "persistent://public/default/" + tenant;
@@ -128,25 +261,56 @@ class UnservedTopicIT {
                                 .allowedClusters(Set.of(HERE, ELSEWHERE))
                                 .build());
         admin.namespaces().createNamespace(namespace, Set.of(HERE));
-        Transaction transaction = broker.client().begin();
         for (String topic : List.of(unserved, other)) {
             admin.topics().createNonPartitionedTopic(topic);
             admin.topics().createSubscription(topic, TransactionClient.SUBSCRIPTION, MessageId.earliest);
-            broker.client().produce(topic, transaction, 0, 1);
         }
-        return transaction.getTxnID();
+    }
+
+    /** What remains of an attempt in which no topic has loaded in time: the decision, and no further attempt. */
+    private static void giveUp(RunningBroker broker, TxnID transaction, boolean commit) throws Exception {
+        Coordinators.of(broker.broker())
+                .update(transaction, TxnStatus.OPEN, commit ? TxnStatus.COMMITTING : TxnStatus.ABORTING);
+    }
+
+    private void awaitRepetitions(RunningBroker broker, TxnID transaction) throws Exception {
+        Coordinators.of(broker.broker()).shortenPatience(0, Duration.ofMillis(400));
+        Pause.until(() -> hasEnded(broker, transaction) || broker.loaded(other).getNumberOfEntries() > 3);
+    }
+
+    private static boolean hasEnded(RunningBroker broker, TxnID transaction) {
+        return !Coordinators.of(broker.broker()).unfinished(0).contains(transaction.getLeastSigBits());
+    }
+
+    /** Commits the message 1. Pulsar then aborts what an earlier transaction has left open in that topic. */
+    private void passLowWaterMark(RunningBroker broker) throws Exception {
+        Transaction later = broker.client().begin();
+        broker.client().produce(unserved, later, 1, 1);
+        TransactionClient.commit(later);
+    }
+
+    private boolean isAcquired(RunningBroker broker) throws Exception {
+        NamespaceService namespaces = broker.broker().getNamespaceService();
+        return namespaces
+                .getOwnerAsync(namespaces.getBundle(TopicName.get(unserved)))
+                .get()
+                .isPresent();
+    }
+
+    private void place(RunningBroker broker, String pulsarCluster) throws Exception {
+        broker.broker()
+                .getPulsarResources()
+                .getNamespaceResources()
+                .setPolicies(NamespaceName.get(namespace), policies -> {
+                    policies.replication_clusters = Set.of(pulsarCluster);
+                    return policies;
+                });
     }
 
     /** The topic is unloaded first, because Pulsar would delete it otherwise. */
     private void takeOff(RunningBroker broker) throws Exception {
         broker.unload(unserved);
-        broker.broker()
-                .getPulsarResources()
-                .getNamespaceResources()
-                .setPolicies(NamespaceName.get(namespace), policies -> {
-                    policies.replication_clusters = Set.of(ELSEWHERE);
-                    return policies;
-                });
+        place(broker, ELSEWHERE);
         NamespaceService namespaces = broker.broker().getNamespaceService();
         await(namespaces.unloadNamespaceBundle(namespaces.getBundle(TopicName.get(unserved))));
         assertThat(broker.broker()

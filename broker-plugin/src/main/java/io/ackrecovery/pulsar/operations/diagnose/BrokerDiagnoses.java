@@ -17,6 +17,7 @@ import io.ackrecovery.pulsar.runtime.DiagnoseSettings;
 import io.ackrecovery.pulsar.runtime.HangingSettings;
 import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.supervisor.policy.Causes;
+import io.ackrecovery.supervisor.policy.Ticker;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -73,13 +74,13 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
         this.broker = broker;
         this.clock = clock;
         timeout = settings.timeout();
-        FailedLoads loads = new FailedLoads(watch.loads(), clock);
+        FailedLoads loads = new FailedLoads(watch.loads());
         RecentSkips skips = new RecentSkips(clock, skippedAt);
         local = new LocalFacts(
                 broker, node, unfinished, new TransactionLookup(broker, settings, node.previews(), thread), loads);
         summary =
                 new LocalSummary(broker, node, unfinished, lastCheck, ready -> skips.any(settings, ready), own, thread);
-        storage = new LocalStorage(local.checks(), loads, clock, thread);
+        storage = new LocalStorage(local.checks(), loads, Ticker.system(), thread);
     }
 
     private static Thread newThread(Runnable task) {

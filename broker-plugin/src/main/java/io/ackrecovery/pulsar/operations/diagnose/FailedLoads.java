@@ -7,7 +7,6 @@ import io.ackrecovery.log.internal.loss.CopyFacts;
 import io.ackrecovery.pulsar.operations.diagnose.LoadEvents.Failed;
 import io.ackrecovery.pulsar.operations.diagnose.StorageFacts.Symptom;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +14,7 @@ import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.common.naming.TopicName;
 
 /** Finds out why the last load of a topic has failed, and whether it would fail again. Thread-safe. */
-record FailedLoads(LoadEvents events, InstantSource clock) {
+record FailedLoads(LoadEvents events) {
     private static final int MAX_CHECKED = 8;
     private static final int REPEATED = 3;
 
@@ -34,8 +33,8 @@ record FailedLoads(LoadEvents events, InstantSource clock) {
         }
         return (asksLedgers ? checks.obstacleToDeduplication(topic) : completedFuture(Optional.<CopyFacts>empty()))
                 .exceptionally(unknown -> Optional.empty())
-                .thenApply(ledger ->
-                        List.of(new TopicDamage(TopicDamage.Kind.LOAD, load.error(), ledger.orElse(null), load.at())));
+                .thenApply(ledger -> List.of(new TopicDamage(
+                        TopicDamage.Kind.LOAD, load.error(), ledger.orElse(null), events.timeOf(load))));
     }
 
     /** The latest failures that would happen again. No client may have retried since a repair, so each is checked. */
@@ -62,7 +61,7 @@ record FailedLoads(LoadEvents events, InstantSource clock) {
 
     /** For a failure that no ledger explains now. */
     private CompletableFuture<Boolean> keepsFailing(Failed load, PulsarService broker) {
-        if (load.inStorage() || clock.millis() - load.at() > RECENT.toMillis()) {
+        if (load.inStorage() || events.millisSince(load) > RECENT.toMillis()) {
             events.setOver(load);
             return completedFuture(false);
         }

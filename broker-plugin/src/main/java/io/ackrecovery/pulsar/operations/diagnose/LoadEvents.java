@@ -1,8 +1,8 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
+import io.ackrecovery.pulsar.runtime.Clocks;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,20 +21,20 @@ final class LoadEvents implements TopicEventsListener {
     private static final Duration KEPT = Duration.ofHours(1);
 
     /** @param isOver whether a check has found no reason why it would happen again */
-    record Failed(String topic, String error, boolean inStorage, int times, long at, boolean isOver) {}
+    record Failed(String topic, String error, boolean inStorage, int times, Clocks.Moment at, boolean isOver) {}
 
     /** Pulsar keeps only the text of BookKeeper's error. Unlike an outage, a refusal shows in no check of the bookies. */
     static boolean isRefusal(String error) {
         return error.contains(BKException.getMessage(BKException.Code.UnauthorizedAccessException));
     }
 
-    private final InstantSource clock;
+    private final Clocks clocks;
 
     /** The latest failure last. Guarded by this object. */
     private final Map<String, Failed> failed = new LinkedHashMap<>();
 
-    LoadEvents(InstantSource clock) {
-        this.clock = clock;
+    LoadEvents(Clocks clocks) {
+        this.clocks = clocks;
     }
 
     @Override
@@ -61,7 +61,7 @@ final class LoadEvents implements TopicEventsListener {
                         Causes.text(cause),
                         cause instanceof PersistenceException && !isRefusal(Causes.text(cause)),
                         earlier == null ? 1 : earlier.times() + 1,
-                        clock.millis(),
+                        clocks.now(),
                         false));
         if (failed.size() > MAX_TOPICS) {
             failed.remove(failed.keySet().iterator().next());
@@ -69,11 +69,19 @@ final class LoadEvents implements TopicEventsListener {
     }
 
     synchronized List<Failed> latest(int max) {
-        long now = clock.millis();
-        failed.values().removeIf(each -> now - each.at() > KEPT.toMillis());
+        failed.values().removeIf(each -> millisSince(each) > KEPT.toMillis());
         List<Failed> open =
                 failed.values().stream().filter(each -> !each.isOver()).toList();
         return open.subList(Math.max(0, open.size() - max), open.size());
+    }
+
+    long millisSince(Failed load) {
+        return clocks.since(load.at());
+    }
+
+    /** In milliseconds since 1970. */
+    long timeOf(Failed load) {
+        return clocks.wallOf(load.at());
     }
 
     synchronized @Nullable Failed find(String topic) {

@@ -14,8 +14,8 @@ import io.ackrecovery.pulsar.operations.diagnose.StorageFacts.StuckCursor;
 import io.ackrecovery.pulsar.operations.diagnose.StorageFacts.Symptom;
 import io.ackrecovery.store.internal.Problem;
 import io.ackrecovery.supervisor.policy.Causes;
+import io.ackrecovery.supervisor.policy.Ticker;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -52,11 +52,11 @@ final class LocalStorage {
     private final EmptiedBookieSearch emptied = new EmptiedBookieSearch();
     private @Nullable CompletableFuture<StorageFacts> latest;
 
-    LocalStorage(LedgerChecks checks, FailedLoads loads, InstantSource clock, Executor thread) {
+    LocalStorage(LedgerChecks checks, FailedLoads loads, Ticker ticker, Executor thread) {
         this.checks = checks;
         this.loads = loads;
         this.thread = thread;
-        recent = new RecentSearch(clock);
+        recent = new RecentSearch(ticker);
     }
 
     CompletableFuture<StorageFacts> collect() {

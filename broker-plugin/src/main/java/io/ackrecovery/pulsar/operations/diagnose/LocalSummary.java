@@ -123,12 +123,10 @@ record LocalSummary(
                         checked - each.ageInMillis()));
         Collection<Coordinators.Local> ready = Coordinators.local(broker).values();
         Stream<Held> old = ready.stream()
-                .flatMap(coordinator -> coordinator.unfinished().values().stream())
-                .filter(each -> now - each.getOpenTimestamp()
-                        >= settings.heldBackAfter().toMillis())
+                .flatMap(Coordinators.Local::all)
+                .filter(each -> each.age(now) >= settings.heldBackAfter().toMillis())
                 // The periodic check reports the other transactions.
-                .filter(each ->
-                        checkedAt == null || CoordinatorAnswer.Here.of(each).isRunning(now))
+                .filter(each -> checkedAt == null || each.isRunning(now))
                 .flatMap(each -> held(each, now).stream());
         return new BrokerFacts.Transactions(
                 ready.size(),
@@ -153,7 +151,8 @@ record LocalSummary(
     }
 
     /** Empty if the transaction has not used a topic. Its beginning is 0 if its first record was skipped. */
-    private static Optional<Held> held(TxnMeta transaction, long now) {
+    private static Optional<Held> held(CoordinatorAnswer.Here here, long now) {
+        TxnMeta transaction = here.transaction();
         return Stream.concat(
                         transaction.producedPartitions().stream(),
                         transaction.ackedPartitions().stream().map(TransactionSubscription::getTopic))
@@ -161,7 +160,7 @@ record LocalSummary(
                 .map(topic -> new Held(
                         TxnIds.fromPulsar(transaction.id()).toString(),
                         topic,
-                        transaction.getOpenTimestamp() > 0 ? transaction.getOpenTimestamp() : now));
+                        transaction.getOpenTimestamp() > 0 ? now - here.age(now) : now));
     }
 
     private static Sample sample(Stream<Held> transactions, boolean isPartial) {

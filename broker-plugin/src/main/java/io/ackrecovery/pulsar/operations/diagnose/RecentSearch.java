@@ -1,9 +1,8 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
 import io.ackrecovery.log.internal.loss.EmptiedBookies;
+import io.ackrecovery.supervisor.policy.Ticker;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
 
 /**
  * What this broker's last search for emptied bookies has found. It expires, because the search that finds the copies
@@ -13,22 +12,22 @@ final class RecentSearch {
 
     private static final Duration VALID_FOR = Duration.ofMinutes(10);
 
-    private final InstantSource clock;
+    private final Ticker ticker;
     private EmptiedBookies found = EmptiedBookies.NONE;
-    private Instant expiry = Instant.MIN;
+    private long foundNanos;
 
-    RecentSearch(InstantSource clock) {
-        this.clock = clock;
+    RecentSearch(Ticker ticker) {
+        this.ticker = ticker;
     }
 
     /** Returns its argument. */
     synchronized EmptiedBookies keep(EmptiedBookies result) {
         found = result.findings();
-        expiry = clock.instant().plus(VALID_FOR);
+        foundNanos = ticker.nanos();
         return result;
     }
 
     synchronized EmptiedBookies findings() {
-        return clock.instant().isBefore(expiry) ? found : EmptiedBookies.NONE;
+        return ticker.nanos() - foundNanos < VALID_FOR.toNanos() ? found : EmptiedBookies.NONE;
     }
 }

@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
 import io.ackrecovery.admin.diagnose.HeldBackMetric;
+import io.ackrecovery.pulsar.runtime.Clocks;
 import io.opentelemetry.api.metrics.Meter;
 import io.opentelemetry.api.metrics.ObservableDoubleGauge;
 import java.time.InstantSource;
@@ -18,12 +19,13 @@ public final class TopicWatch implements AutoCloseable {
     /** Registers the metric of held-back topics, which samples the open transactions whenever it is read. */
     public TopicWatch(PulsarService broker, InstantSource clock, List<Meter> meters) {
         this.broker = broker;
-        loads = new LoadEvents(clock);
+        Clocks clocks = Clocks.of(clock);
+        loads = new LoadEvents(clocks);
         Optional.ofNullable(broker.getBrokerService()).ifPresent(topics -> topics.addTopicEventListener(loads));
         HoldTimes times = new HoldTimes();
         gauges = meters.stream()
-                .map(meter ->
-                        HeldBackMetric.register(meter, () -> times.longest(HoldTimes.sample(broker), clock.millis())))
+                .map(meter -> HeldBackMetric.register(
+                        meter, () -> times.longest(HoldTimes.sample(broker), clocks.monotonic())))
                 .toList();
     }
 

@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
 import io.ackrecovery.admin.hanging.Participant;
+import io.ackrecovery.pulsar.logs.Namespaces;
 import io.ackrecovery.pulsar.operations.diagnose.Observations.Transaction;
 import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.Hold;
 import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionLookup;
@@ -152,6 +153,11 @@ record TransactionFindings(Observations seen, long now) {
                 .detail("Its coordinator" + onBroker(transaction) + " is "
                         + (transaction.known().facts().contains(Fact.COMMITTING) ? "committing" : "aborting")
                         + " it, and waits for its topics and subscriptions.");
+        transaction.known().participants().stream()
+                .filter(listed -> listed.state().equals(Namespaces.HAS_LEFT))
+                .findFirst()
+                .ifPresent(left -> draft.detail("Its topic " + left.topic() + " " + left.state() + ".")
+                        .step(Advice.toDiagnose(left.topic())));
         for (TopicFacts participant : transaction.participants()) {
             if (participant.owner().hasFailed()) {
                 draft.detail("The owner of " + participant.topic() + " cannot be examined: "

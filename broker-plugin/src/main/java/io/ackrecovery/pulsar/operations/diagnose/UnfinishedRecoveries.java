@@ -7,6 +7,7 @@ import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.internal.offload.TieredStorage;
 import io.ackrecovery.pulsar.logs.LastSteps;
+import io.ackrecovery.pulsar.runtime.Clocks;
 import io.ackrecovery.store.internal.Problem;
 import io.ackrecovery.store.replay.ReplayTargetBusy;
 import io.ackrecovery.store.replay.ReplayTargetFailed;
@@ -30,15 +31,15 @@ import org.jspecify.annotations.Nullable;
 /** Remembers when each unfinished recovery began, and its last failure. Any thread may read it. */
 public final class UnfinishedRecoveries implements RecoveryObserver {
 
-    private record Begun(long at, @Nullable Throwable failure) {}
+    private record Begun(Clocks.Moment at, @Nullable Throwable failure) {}
 
-    private final InstantSource clock;
+    private final Clocks clocks;
     private final LastSteps lastSteps;
     private final Map<String, Begun> unfinished = new ConcurrentHashMap<>();
 
     public UnfinishedRecoveries(InstantSource clock, LastSteps lastSteps) {
         this.lastSteps = lastSteps;
-        this.clock = clock;
+        clocks = Clocks.of(clock);
     }
 
     @Override
@@ -46,7 +47,7 @@ public final class UnfinishedRecoveries implements RecoveryObserver {
         if (to == null || hasEnded(to)) {
             unfinished.remove(id);
         } else {
-            unfinished.computeIfAbsent(id, first -> new Begun(clock.millis(), null));
+            unfinished.computeIfAbsent(id, first -> new Begun(clocks.now(), null));
         }
     }
 
@@ -86,13 +87,14 @@ public final class UnfinishedRecoveries implements RecoveryObserver {
 
     private Optional<Begun> find(String log) {
         return Optional.ofNullable(unfinished.get(log))
-                .or(() -> Optional.ofNullable(lastSteps.stuck().get(log)).map(since -> new Begun(since, null)));
+                .or(() -> Optional.ofNullable(lastSteps.stuck().get(log))
+                        .map(since -> new Begun(clocks.at(since), null)));
     }
 
     /** The time is in milliseconds since 1970. */
     Stream<String> failedOrBegunBefore(long time) {
         return logs().filter(log -> find(log)
-                .filter(begun -> begun.failure() != null || begun.at() < time)
+                .filter(begun -> begun.failure() != null || clocks.wallOf(begun.at()) < time)
                 .isPresent());
     }
 
@@ -110,7 +112,7 @@ public final class UnfinishedRecoveries implements RecoveryObserver {
                         name.topic(),
                         name.subscription(),
                         status.phase(),
-                        begun.at(),
+                        clocks.wallOf(begun.at()),
                         servesConsumers ? null : entries,
                         status.progress().applied(),
                         status.progress().expected(),

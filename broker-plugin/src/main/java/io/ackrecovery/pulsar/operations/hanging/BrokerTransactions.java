@@ -34,6 +34,7 @@ import io.ackrecovery.pulsar.operations.hanging.evidence.Examination;
 import io.ackrecovery.pulsar.operations.hanging.evidence.FullSearches;
 import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionEvidence;
 import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionLookup;
+import io.ackrecovery.pulsar.runtime.Clocks;
 import io.ackrecovery.pulsar.runtime.HangingSettings;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.Fact;
@@ -45,7 +46,6 @@ import io.ackrecovery.supervisor.status.LossPreviews;
 import io.opentelemetry.api.metrics.Meter;
 import io.opentelemetry.api.metrics.ObservableDoubleGauge;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -76,11 +76,11 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
     /** How long the result of a look is reported, unless a periodic check replaces it earlier. */
     private static final Duration LOOK_COUNTS_FOR = Duration.ofMinutes(1);
 
-    private record Look(HangingReport report, Instant expiresAt) {}
+    private record Look(HangingReport report, long expiresAt) {}
 
     private final PulsarService broker;
     private final HangingSettings settings;
-    private final InstantSource clock;
+    private final Clocks clocks;
     private final String apiBase;
     private final Predicate<Caller> usesTls;
     private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
@@ -96,7 +96,7 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
     /** Null if a periodic check or a command has followed it. */
     private volatile @Nullable Look lastLook;
 
-    /** When the last periodic check has succeeded, in milliseconds since 1970. */
+    /** When the last periodic check has succeeded, by the monotonic clock. */
     private volatile long checkedAt;
 
     /** What the last periodic check has found stuck. */
@@ -124,7 +124,7 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
             Predicate<Caller> usesTls) {
         this.broker = broker;
         this.settings = settings;
-        this.clock = clock;
+        clocks = Clocks.of(clock);
         this.apiBase = apiBase;
         this.usesTls = usesTls;
         PulsarCalls calls = new PulsarCalls(thread, settings.timeout());
@@ -138,9 +138,9 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
                 doubts,
                 coordinators::find,
                 settings.maxSearchEntries());
-        searches = new FullSearches(unloaded, clock);
+        searches = new FullSearches(unloaded, clocks);
         check = new BrokerCheck(
-                settings, clock, coordinators, search, new LongTransactions(broker.getLocalMetadataStore(), calls));
+                settings, clocks, coordinators, search, new LongTransactions(broker.getLocalMetadataStore(), calls));
         directory = new BrokerDirectory(broker.getLocalMetadataStore());
     }
 
@@ -154,7 +154,8 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
 
     /** The previews of skips, and the commands for transactions in doubt, which follow the {@link Ruling}. */
     public LossPreviews inDoubtCommands(LossBook losses, Duration answerTimeout) {
-        return new InDoubtCommands(search, coordinators, searches, clock, losses, answerTimeout.dividedBy(2));
+        return new InDoubtCommands(
+                search, coordinators, searches, clocks.wallClock(), losses, answerTimeout.dividedBy(2));
     }
 
     /** Starts the periodic check and its metrics, unless it is off. */
@@ -165,7 +166,7 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
         } else if (!StockInternals.showsOpenTransactions()) {
             report = HangingReport.withoutCheck(UNSUPPORTED);
         } else {
-            checkedAt = clock.millis();
+            checkedAt = clocks.monotonic();
             for (Meter meter : meters) {
                 gauges.addAll(HangingMetrics.register(meter, this::report));
                 gauges.add(HangingMetrics.registerDelay(meter, this::delay));
@@ -178,7 +179,7 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
         thread.schedule(
                 () -> enqueue(this::run).whenComplete((found, failure) -> {
                     if (failure == null) {
-                        checkedAt = clock.millis();
+                        checkedAt = clocks.monotonic();
                     } else {
                         LOG.warn("Cannot check for hanging transactions: {}", Causes.text(failure));
                     }
@@ -213,7 +214,7 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
 
     private Duration delay() {
         return Duration.ofMillis(
-                Math.max(0, clock.millis() - checkedAt - settings.interval().toMillis()));
+                Math.max(0, clocks.monotonic() - checkedAt - settings.interval().toMillis()));
     }
 
     @Override
@@ -224,7 +225,7 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
     /** The result of the last periodic check, or of a {@link #look} since then. */
     public HangingReport latestReport() {
         Look look = lastLook;
-        return look != null && clock.instant().isBefore(look.expiresAt()) ? look.report() : report;
+        return look != null && clocks.monotonic() < look.expiresAt() ? look.report() : report;
     }
 
     @Override
@@ -248,10 +249,10 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
             if (queuedLook == null) {
                 queuedLook = enqueue(() -> {
                     queuedLook = null;
-                    return new OnDemandCheck(check, coordinators, search, clock)
+                    return new OnDemandCheck(check, coordinators, search, clocks)
                             .run(report.off())
                             .thenApply(found -> {
-                                lastLook = new Look(found, clock.instant().plus(LOOK_COUNTS_FOR));
+                                lastLook = new Look(found, clocks.monotonic() + LOOK_COUNTS_FOR.toMillis());
                                 return found;
                             });
                 });
@@ -356,7 +357,7 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
     private CompletableFuture<EndPreview> end(Examination found, TransactionRequest request, Decision decision) {
         EndPreview before = describe(found);
         return new Ending(found, request, decision, coordinators, search)
-                .run(clock.millis())
+                .run(clocks.wall())
                 .whenCompleteAsync(
                         (ended, failure) -> {
                             check.onEnded(found.transaction());
@@ -367,7 +368,7 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
     }
 
     private CompletableFuture<Examination> examine(TxnID id, List<String> topics) {
-        return Examination.of(id, topics, coordinators, search, clock.millis()).thenApply(found -> {
+        return Examination.of(id, topics, coordinators, search, clocks.wall()).thenApply(found -> {
             if (found.evidence().facts().contains(Fact.RUNNING)) {
                 throw new Refusal(
                         409,

@@ -9,6 +9,7 @@ import io.ackrecovery.admin.recoveries.Request;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.operations.diagnose.UnfinishedRecoveries;
 import io.ackrecovery.supervisor.Recoveries;
+import io.ackrecovery.supervisor.policy.Ticker;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -78,7 +79,7 @@ public final class BrokerRepairs implements Repairs, AutoCloseable {
 
     private Job begin(RepairRequest asked, AllBrokers brokers) {
         String id = String.valueOf(clock.millis());
-        Work work = new Work(clock);
+        Work work = new Work(Ticker.system());
         Repair repair = new Repair(broker, asked, brokers, coordinatorLoader, work);
         return new Job(
                 id,

@@ -2,8 +2,8 @@ package io.ackrecovery.pulsar.operations.repair;
 
 import io.ackrecovery.log.survey.FoundLog;
 import io.ackrecovery.supervisor.policy.Causes;
+import io.ackrecovery.supervisor.policy.Ticker;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -37,15 +37,15 @@ final class Work implements AutoCloseable {
     private static final int AT_ONCE = 16;
     private static final int ATTEMPTS = 4;
 
-    private final InstantSource clock;
+    private final Ticker ticker;
     private final ExecutorService workers = Executors.newFixedThreadPool(AT_ONCE, Work::newThread);
     private final ExecutorService reader = Executors.newSingleThreadExecutor(Work::newThread);
     private volatile Supplier<String> progress = () -> "Starting";
-    private volatile long askedAt;
+    private volatile long askedNanos;
 
-    Work(InstantSource clock) {
-        this.clock = clock;
-        askedAt = clock.millis();
+    Work(Ticker ticker) {
+        this.ticker = ticker;
+        askedNanos = ticker.nanos();
     }
 
     static Thread newThread(Runnable task) {
@@ -63,7 +63,7 @@ final class Work implements AutoCloseable {
 
     /** Keeps the repair going. Does not wait. */
     String progress() {
-        askedAt = clock.millis();
+        askedNanos = ticker.nanos();
         return progress.get();
     }
 
@@ -73,7 +73,7 @@ final class Work implements AutoCloseable {
 
     /** Stops the repair if its command was interrupted, or the broker is closing. Does not wait. */
     void proceed() {
-        if (workers.isShutdown() || clock.millis() - askedAt > ABANDONED_AFTER.toMillis()) {
+        if (workers.isShutdown() || ticker.nanos() - askedNanos > ABANDONED_AFTER.toNanos()) {
             throw new RepairStopped("The repair was interrupted.");
         }
     }

@@ -18,12 +18,12 @@ import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.store.internal.BookieAdvice;
 import io.ackrecovery.store.internal.Problem;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -206,19 +206,19 @@ class ClusterExplainerTest {
 
     @Test
     void withoutASearchAnEarlierResultIsShownAsSuchUntilItExpires() {
-        AtomicReference<Instant> now = new AtomicReference<>(Instant.EPOCH);
-        RecentSearch recent = new RecentSearch(now::get);
+        AtomicLong nanos = new AtomicLong();
+        RecentSearch recent = new RecentSearch(nanos::get);
         Supplier<ClusterDiagnosis> poll = () -> new ClusterExplainer(
                         ClusterFacts.of(gathered, bookies, coordinators).withEarlier(recent.findings()), NOW)
                 .explain();
         EmptiedBookies found = new EmptiedBookies(List.of("a"), List.of("a"), 3, 0, List.of(), List.of(), "slow");
         assertThat(explain(recent.keep(found)).toString()).doesNotContain("earlier search", "Not checked: whether");
 
-        now.set(Instant.ofEpochSecond(599));
+        nanos.set(TimeUnit.SECONDS.toNanos(599));
         assertThat(poll.get().findings().toString()).contains("bookies_emptied", "earlier search");
         assertThat(poll.get().incomplete()).isEmpty();
 
-        now.set(Instant.ofEpochSecond(600));
+        nanos.set(TimeUnit.SECONDS.toNanos(600));
         assertThat(poll.get().findings()).isEmpty();
         assertThat(poll.get().checked()).anyMatch(line -> line.startsWith("Not checked: whether bookies"));
     }

@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.operations.hanging.access;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.store.record.CoordinatorRecord.Status;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.pulsar.transaction.coordinator.TxnMeta;
 
@@ -21,16 +22,38 @@ public sealed interface CoordinatorAnswer {
         return this instanceof Forgotten absent && absent.facts().contains(Fact.NEVER_ASSIGNED);
     }
 
-    /** A coordinator in this broker has the transaction. */
-    record Here(TxnMeta transaction, Status status) implements CoordinatorAnswer {
+    /**
+     * A coordinator in this broker has the transaction. Each {@code now} is in milliseconds since 1970.
+     *
+     * @param measuredAge by the monotonic clock; empty if the coordinator has Pulsar's own provider
+     */
+    record Here(TxnMeta transaction, Status status, OptionalLong measuredAge) implements CoordinatorAnswer {
 
         public static Here of(TxnMeta transaction) {
-            return new Here(transaction, Status.valueOf(transaction.status().name()));
+            return of(transaction, OptionalLong.empty());
         }
 
-        /** Whether a client may still use it. {@code getTimeoutAt} is a duration. */
+        static Here of(TxnMeta transaction, OptionalLong measuredAge) {
+            return new Here(transaction, Status.valueOf(transaction.status().name()), measuredAge);
+        }
+
+        /** Decades if its first record was skipped. */
+        public long age(long now) {
+            return measuredAge.orElse(now - transaction.getOpenTimestamp());
+        }
+
+        /**
+         * Negative after the timeout. Pulsar's timer waits by the monotonic clock and then checks the wall clock, so
+         * both must have passed it. {@code getTimeoutAt} is a duration.
+         */
+        public long timeLeft(long now) {
+            long age = Math.min(age(now), now - transaction.getOpenTimestamp());
+            return Math.min(transaction.getTimeoutAt(), Long.MAX_VALUE / 2) - age;
+        }
+
+        /** Whether a client may still use it. */
         public boolean isRunning(long now) {
-            return status == Status.OPEN && now - transaction.getOpenTimestamp() <= transaction.getTimeoutAt();
+            return status == Status.OPEN && timeLeft(now) >= 0;
         }
     }
 

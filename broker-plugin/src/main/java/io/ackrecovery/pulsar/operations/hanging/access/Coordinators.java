@@ -2,14 +2,17 @@ package io.ackrecovery.pulsar.operations.hanging.access;
 
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.pulsar.guard.CoordinatorQueries;
+import io.ackrecovery.pulsar.logs.TransactionAges;
 import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.store.record.CoordinatorRecord.Status;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.client.admin.PulsarAdminException.NotFoundException;
 import org.apache.pulsar.client.api.transaction.TxnID;
@@ -23,12 +26,32 @@ public record Coordinators(PulsarService broker, PulsarCalls calls, CoordinatorL
 
     private static final String READY = "Ready";
 
-    /** The transactions of a coordinator in this broker at one moment. */
-    public record Local(Map<TxnID, TxnMeta> unfinished, TransactionCoordinatorStats stats) {
+    /**
+     * The transactions of a coordinator in this broker at one moment.
+     *
+     * @param ages empty with Pulsar's own provider
+     */
+    public record Local(
+            Map<TxnID, TxnMeta> unfinished, TransactionCoordinatorStats stats, Optional<TransactionAges> ages) {
 
         public CoordinatorAnswer find(TxnID id) {
             TxnMeta transaction = unfinished.get(id);
-            return transaction == null ? absent(id, stats) : CoordinatorAnswer.Here.of(transaction);
+            return transaction == null ? absent(id, stats) : here(transaction);
+        }
+
+        public Stream<CoordinatorAnswer.Here> all() {
+            return unfinished.values().stream().map(this::here);
+        }
+
+        private CoordinatorAnswer.Here here(TxnMeta transaction) {
+            return CoordinatorAnswer.Here.of(
+                    transaction,
+                    ages.isPresent() ? OptionalLong.of(ages.get().millis(transaction)) : OptionalLong.empty());
+        }
+
+        /** @param now milliseconds since 1970 */
+        public long millisSinceLoad(long now) {
+            return ages.map(TransactionAges::millisSinceLoad).orElse(now - stats.recoverEndTime);
         }
     }
 
@@ -46,7 +69,9 @@ public record Coordinators(PulsarService broker, PulsarCalls calls, CoordinatorL
                 // Afterwards, because a store that is closed has no transactions.
                 TransactionCoordinatorStats stats = store.getCoordinatorStats();
                 if (READY.equals(stats.state)) {
-                    ready.put(id.getId(), new Local(unfinished, stats));
+                    Optional<TransactionAges> ages =
+                            store instanceof TransactionAges.Source ours ? Optional.of(ours.ages()) : Optional.empty();
+                    ready.put(id.getId(), new Local(unfinished, stats, ages));
                 }
             }
         });

@@ -4,6 +4,7 @@ import static io.ackrecovery.pulsar.logs.LowWaterMarks.KEEP_OTHERS;
 
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.pulsar.logs.Namespaces;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.List;
@@ -39,7 +40,7 @@ public record Participants(PulsarService broker, PulsarCalls calls, UnloadedLogs
         return of(transaction, MAX_ASKED);
     }
 
-    /** Of the participants that it does not ask, finds out only whether they are deleted or terminated. */
+    /** Of the participants that it does not ask, finds out only what the metadata store shows. */
     public CompletableFuture<List<Participant>> of(TxnMeta transaction, int maxAsked) {
         List<Participant> all = Stream.concat(
                         transaction.producedPartitions().stream()
@@ -100,10 +101,21 @@ public record Participants(PulsarService broker, PulsarCalls calls, UnloadedLogs
                         true));
             }
             return (subscription == null ? unloaded.isTerminated(topic) : CompletableFuture.completedFuture(false))
-                    .thenCompose(isTerminated -> isTerminated || !ask
-                            ? CompletableFuture.completedFuture(
-                                    isTerminated ? new Participant(topic, null, TERMINATED, false, true) : listed)
-                            : ask(transaction, topic, subscription));
+                    .thenCompose(isTerminated -> isTerminated
+                            ? CompletableFuture.completedFuture(new Participant(topic, null, TERMINATED, false, true))
+                            : askIfServed(transaction, listed, ask));
+        });
+    }
+
+    /** A query would make a broker acquire a namespace that has left: see {@link Namespaces}. */
+    private CompletableFuture<Participant> askIfServed(TxnID transaction, Participant listed, boolean ask) {
+        String topic = listed.topic();
+        return calls.make(() -> Namespaces.hasLeft(broker, topic)).thenCompose(hasLeft -> {
+            if (hasLeft) {
+                return CompletableFuture.completedFuture(
+                        new Participant(topic, listed.subscription(), Namespaces.HAS_LEFT, false));
+            }
+            return ask ? ask(transaction, topic, listed.subscription()) : CompletableFuture.completedFuture(listed);
         });
     }
 

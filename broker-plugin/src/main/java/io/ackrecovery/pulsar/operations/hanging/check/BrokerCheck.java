@@ -8,10 +8,10 @@ import io.ackrecovery.pulsar.operations.hanging.access.LoadedParticipant;
 import io.ackrecovery.pulsar.operations.hanging.access.Participants;
 import io.ackrecovery.pulsar.operations.hanging.access.PulsarCalls;
 import io.ackrecovery.pulsar.operations.hanging.evidence.EvidenceSearch;
+import io.ackrecovery.pulsar.runtime.Clocks;
 import io.ackrecovery.pulsar.runtime.HangingSettings;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compares the open transactions of this broker's topics and subscriptions with their coordinators, and examines the
- * coordinators of this broker. Loads no topic, and ends nothing. Runs on the thread of {@link PulsarCalls}.
+ * coordinators of this broker. Loads no topic, and ends nothing. Runs on the thread of {@link PulsarCalls}. Times are {@link
+ * Clocks#monotonic}.
  */
 public final class BrokerCheck {
 
@@ -41,7 +42,7 @@ public final class BrokerCheck {
             Comparator.comparingLong(TxnID::getMostSigBits).thenComparingLong(TxnID::getLeastSigBits);
 
     private final HangingSettings settings;
-    private final InstantSource clock;
+    private final Clocks clocks;
     private final Coordinators coordinators;
     private final LongTransactions lists;
     private final RemoteQueries remote;
@@ -55,13 +56,13 @@ public final class BrokerCheck {
 
     public BrokerCheck(
             HangingSettings settings,
-            InstantSource clock,
+            Clocks clocks,
             Coordinators coordinators,
             EvidenceSearch evidence,
             LongTransactions lists) {
         this.lists = lists;
         this.settings = settings;
-        this.clock = clock;
+        this.clocks = clocks;
         this.coordinators = coordinators;
         this.evidence = evidence;
         remote = new RemoteQueries(coordinators, lists, settings.maxQueries());
@@ -69,12 +70,12 @@ public final class BrokerCheck {
 
     /** The previous check must have completed. Keeps no topic afterwards. */
     public CompletableFuture<HangingReport> run(Map<TxnID, List<LoadedParticipant>> open) {
-        long now = clock.millis();
+        long now = clocks.monotonic();
         Map<Long, Coordinators.Local> local = coordinators.local();
         follow(open, local, now);
         List<TrackedTransaction> others = answerLocally(local, now, tracked -> tracked.isOld(now));
         // Half the age, so that a transaction is listed before another broker would ask about it.
-        return lists.publish(local, now - settings.minAge().toMillis() / 2)
+        return lists.publish(local, clocks.wall(), settings.minAge().toMillis() / 2)
                 .thenCompose(published -> remote.ask(others, now, true))
                 .thenCompose(asked -> searchEvidence(open, now))
                 .thenApply(searched -> report(open, now, 0));
@@ -87,7 +88,7 @@ public final class BrokerCheck {
 
     /** Begins an operator's look at all transactions that are open now. Asks nothing yet, because most end soon. */
     long beginLook(Map<TxnID, List<LoadedParticipant>> open) {
-        long now = clock.millis();
+        long now = clocks.monotonic();
         follow(open, coordinators.local(), now);
         transactions.values().forEach(TrackedTransaction::searchAgain);
         return now;
@@ -95,7 +96,7 @@ public final class BrokerCheck {
 
     /** One pass of that look. Like {@link #run}, but loads no coordinator and writes nothing. */
     CompletableFuture<HangingReport> look(Map<TxnID, List<LoadedParticipant>> open, long begun) {
-        long now = clock.millis();
+        long now = clocks.monotonic();
         Map<Long, Coordinators.Local> local = coordinators.local();
         follow(open, local, now);
         return remote.ask(
@@ -116,7 +117,8 @@ public final class BrokerCheck {
     /** Whether another pass of the look would find out more. */
     boolean hasMoreToLookAt(long begun) {
         return seenBy(begun)
-                .anyMatch(tracked -> isUnanswered(tracked, begun) || (tracked.isHanging() && tracked.searchAt() == 0));
+                .anyMatch(tracked -> isUnanswered(tracked, begun)
+                        || (tracked.isHanging() && tracked.searchAt() == TrackedTransaction.AT_ONCE));
     }
 
     private static boolean isUnanswered(TrackedTransaction tracked, long begun) {
@@ -135,19 +137,20 @@ public final class BrokerCheck {
 
     private void follow(Map<TxnID, List<LoadedParticipant>> open, Map<Long, Coordinators.Local> local, long now) {
         Set<TxnID> seen = new HashSet<>(open.keySet());
+        long wall = clocks.wall();
         local.values().stream()
-                .flatMap(coordinator -> coordinator.unfinished().values().stream())
-                .filter(transaction -> inDoubt.contains(transaction.id())
-                        || !CoordinatorAnswer.Here.of(transaction).isRunning(now))
-                .forEach(transaction -> seen.add(transaction.id()));
+                .flatMap(Coordinators.Local::all)
+                .filter(here -> inDoubt.contains(here.transaction().id()) || !here.isRunning(wall))
+                .forEach(here -> seen.add(here.transaction().id()));
         // Healthy transactions must not use up the limit.
-        seen.removeIf(id -> !inDoubt.contains(id) && isRunningHere(id, local, now));
+        seen.removeIf(id -> !inDoubt.contains(id) && isRunningHere(id, local, wall));
         transactions.keySet().retainAll(seen);
         incomplete = seen.size() > settings.maxTransactions();
         if (incomplete) {
             followInTurns(seen, now);
         } else {
-            seen.forEach(id -> transactions.computeIfAbsent(id, first -> new TrackedTransaction(id, settings, now)));
+            seen.forEach(
+                    id -> transactions.computeIfAbsent(id, first -> new TrackedTransaction(id, settings, clocks, now)));
         }
     }
 
@@ -167,16 +170,16 @@ public final class BrokerCheck {
                 .toList();
         displaced.forEach(tracked -> transactions.remove(tracked.id));
         for (TxnID id : waiting.subList(0, settings.maxTransactions() - transactions.size())) {
-            transactions.put(id, new TrackedTransaction(id, settings, now));
+            transactions.put(id, new TrackedTransaction(id, settings, clocks, now));
             lastTurn = id;
         }
     }
 
-    private static boolean isRunningHere(TxnID id, Map<Long, Coordinators.Local> local, long now) {
+    private static boolean isRunningHere(TxnID id, Map<Long, Coordinators.Local> local, long wall) {
         Coordinators.Local coordinator = local.get(id.getMostSigBits());
         return coordinator != null
                 && coordinator.find(id) instanceof CoordinatorAnswer.Here here
-                && here.isRunning(now);
+                && here.isRunning(wall);
     }
 
     /** Returns the transactions about which another broker must be asked. */
@@ -206,7 +209,7 @@ public final class BrokerCheck {
                 .sorted(Comparator.comparingLong(TrackedTransaction::searchAt))
                 .limit(settings.maxQueries())
                 .toList();
-        return search(due.iterator(), open, clock.millis(), Participants.MAX_ASKED);
+        return search(due.iterator(), open, clocks.monotonic(), Participants.MAX_ASKED);
     }
 
     /** Leaves the rest to the next check after a failure or a long wait, which would hold up the report. */
@@ -217,15 +220,15 @@ public final class BrokerCheck {
             int participantsLeft) {
         if (!due.hasNext()
                 || participantsLeft <= 0
-                || clock.millis() - now > settings.timeout().toMillis()) {
+                || clocks.monotonic() - now > settings.timeout().toMillis()) {
             return CompletableFuture.completedFuture(null);
         }
         TrackedTransaction tracked = due.next();
         CoordinatorAnswer coordinatorAnswer = tracked.coordinatorAnswer().orElseThrow();
         return tracked.searched()
                 .map(earlier -> evidence.withParticipants(earlier, coordinatorAnswer))
-                .orElseGet(() ->
-                        evidence.run(tracked.id, coordinatorAnswer, open.getOrDefault(tracked.id, List.of()), now))
+                .orElseGet(() -> evidence.run(
+                        tracked.id, coordinatorAnswer, open.getOrDefault(tracked.id, List.of()), clocks.wall()))
                 .thenCompose(found -> {
                     tracked.onEvidence(found, now);
                     return search(
@@ -239,9 +242,10 @@ public final class BrokerCheck {
     }
 
     private HangingReport report(Map<TxnID, List<LoadedParticipant>> open, long now, int pending) {
+        long wall = clocks.wall() - (clocks.monotonic() - now);
         List<TrackedTransaction> hanging = transactions.values().stream()
                 .filter(tracked -> tracked.isHanging() && !tracked.isGivenUp(open.getOrDefault(tracked.id, List.of())))
-                .sorted(Comparator.comparingLong((TrackedTransaction tracked) -> -tracked.age(now))
+                .sorted(Comparator.comparingLong((TrackedTransaction tracked) -> -tracked.age(now, wall))
                         .thenComparing(tracked -> TxnIds.fromPulsar(tracked.id)))
                 .toList();
         hanging.stream()
@@ -256,11 +260,11 @@ public final class BrokerCheck {
         warnIfLongUnknown(now);
         return new HangingReport(
                 null,
-                Instant.ofEpochMilli(now).toString(),
+                Instant.ofEpochMilli(wall).toString(),
                 hanging.size(),
                 hanging.stream()
                         .limit(MAX_LISTED)
-                        .map(tracked -> tracked.describe(open.getOrDefault(tracked.id, List.of()), now))
+                        .map(tracked -> tracked.describe(open.getOrDefault(tracked.id, List.of()), now, wall))
                         .toList(),
                 notKnown(),
                 incomplete,

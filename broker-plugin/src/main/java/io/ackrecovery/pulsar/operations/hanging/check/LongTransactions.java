@@ -16,8 +16,8 @@ import org.apache.pulsar.metadata.api.MetadataStore;
 
 /**
  * Lists the long transactions of each coordinator in the metadata store. Pulsar has no cheap query for them, and other
- * brokers would have to ask about each before they reach one that hangs. A list only orders those queries, so an
- * outdated one causes no wrong finding.
+ * brokers would have to ask about each before they reach one that hangs. A list only saves queries, so an
+ * outdated one can delay a finding, but causes no wrong one.
  */
 public final class LongTransactions {
 
@@ -34,10 +34,10 @@ public final class LongTransactions {
     }
 
     /** Writes only what has changed, and nothing for a coordinator that has had no long transaction. Never fails. */
-    CompletableFuture<?> publish(Map<Long, Coordinators.Local> local, long begunBefore) {
+    CompletableFuture<?> publish(Map<Long, Coordinators.Local> local, long now, long minAge) {
         written.keySet().retainAll(local.keySet());
         return Stages.forEach(List.copyOf(local.entrySet()), PulsarCalls.AT_ONCE, each -> {
-                    String text = encode(each.getValue(), begunBefore);
+                    String text = encode(each.getValue(), now, minAge);
                     return text.equals(written.getOrDefault(
                                     each.getKey(), header(each.getValue().stats())))
                             ? CompletableFuture.<Void>completedFuture(null)
@@ -56,10 +56,11 @@ public final class LongTransactions {
     }
 
     /** Each number is written as its distance from the previous one. */
-    private static String encode(Coordinators.Local coordinator, long begunBefore) {
-        long[] numbers = coordinator.unfinished().values().stream()
-                .filter(each -> each.getOpenTimestamp() <= begunBefore)
-                .mapToLong(each -> each.id().getLeastSigBits())
+    private static String encode(Coordinators.Local coordinator, long now, long minAge) {
+        long[] numbers = coordinator
+                .all()
+                .filter(each -> each.age(now) >= minAge)
+                .mapToLong(each -> each.transaction().id().getLeastSigBits())
                 .sorted()
                 .toArray();
         StringBuilder text = new StringBuilder(header(coordinator.stats()));

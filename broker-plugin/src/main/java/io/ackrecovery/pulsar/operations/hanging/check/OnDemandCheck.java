@@ -8,8 +8,8 @@ import io.ackrecovery.pulsar.operations.hanging.access.ParticipantLocks;
 import io.ackrecovery.pulsar.operations.hanging.access.PulsarCalls;
 import io.ackrecovery.pulsar.operations.hanging.access.Requests;
 import io.ackrecovery.pulsar.operations.hanging.evidence.EvidenceSearch;
+import io.ackrecovery.pulsar.runtime.Clocks;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,7 +22,7 @@ import org.apache.pulsar.client.api.transaction.TxnID;
 import org.jspecify.annotations.Nullable;
 
 /** The check that an operator asks for. Runs on the thread of {@link PulsarCalls}, and never during a periodic check. */
-public record OnDemandCheck(BrokerCheck check, Coordinators coordinators, EvidenceSearch search, InstantSource clock) {
+public record OnDemandCheck(BrokerCheck check, Coordinators coordinators, EvidenceSearch search, Clocks clocks) {
 
     /** Before each pass. A healthy end of a transaction takes less. */
     private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -62,7 +62,7 @@ public record OnDemandCheck(BrokerCheck check, Coordinators coordinators, Eviden
     private CompletableFuture<HangingReport> confirm(long begun) {
         return pass(begun)
                 .thenCompose(found -> check.hasMoreToLookAt(begun)
-                                && clock.millis() - begun
+                                && clocks.monotonic() - begun
                                         < 2 * search.calls().timeout().toMillis()
                         ? confirm(begun)
                         : CompletableFuture.completedFuture(found));

@@ -19,14 +19,13 @@ public record RecentSkips(InstantSource clock, LongSupplier skippedAt) {
      * so each load of such a coordinator counts.
      */
     public boolean any(HangingSettings settings, Collection<Coordinators.Local> coordinators) {
-        long since = clock.millis()
-                - settings.minAge()
-                        .plus(settings.interval().multipliedBy(INTERVALS))
-                        .toMillis();
-        return skippedAt.getAsLong() >= since
+        long now = clock.millis();
+        long recent = settings.minAge()
+                .plus(settings.interval().multipliedBy(INTERVALS))
+                .toMillis();
+        return skippedAt.getAsLong() >= now - recent
                 || coordinators.stream()
-                        .map(Coordinators.Local::stats)
-                        .anyMatch(stats -> stats.recoverEndTime >= since
-                                && new TransactionCounter(stats.leastSigBits).whyAbsent(0) == Fact.ERASED);
+                        .anyMatch(each -> each.millisSinceLoad(now) <= recent
+                                && new TransactionCounter(each.stats().leastSigBits).whyAbsent(0) == Fact.ERASED);
     }
 }

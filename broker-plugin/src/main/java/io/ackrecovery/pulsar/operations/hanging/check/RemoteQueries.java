@@ -27,6 +27,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Asks the coordinators that this broker does not have about old transactions, and loads those that no broker has.
  * Sends one query at a time. Not thread-safe.
+ *
+ * <p>The periodic check does not ask about the {@link LongTransactions}. Their coordinator would query each of their
+ * topics, and so make a broker acquire a namespace that has left this Pulsar cluster.
  */
 final class RemoteQueries {
 
@@ -68,7 +71,7 @@ final class RemoteQueries {
         BiConsumer<TrackedTransaction, Boolean> enqueue = (tracked, isLikely) -> {
             if (isLikely || tracked.is(CoordinatorAnswer.Forgotten.class) || (!isPeriodic && !tracked.isListed())) {
                 likelyForgotten.add(tracked);
-            } else if (!isPeriodic || tracked.askAt() <= now) {
+            } else if (!isPeriodic || (!tracked.isListed() && tracked.askAt() <= now)) {
                 due.add(tracked);
             }
         };

@@ -2,10 +2,12 @@ package io.ackrecovery.pulsar.operations.hanging.check;
 
 import io.ackrecovery.admin.hanging.HangingReport;
 import io.ackrecovery.admin.hanging.Participant;
+import io.ackrecovery.pulsar.logs.Namespaces;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorAnswer;
 import io.ackrecovery.pulsar.operations.hanging.access.LoadedParticipant;
 import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionEvidence;
+import io.ackrecovery.pulsar.runtime.Clocks;
 import io.ackrecovery.pulsar.runtime.HangingSettings;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.Fact;
@@ -20,16 +22,20 @@ import java.util.stream.Stream;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.naming.TopicName;
 
-/** What successive checks have seen of one transaction. Times are milliseconds since 1970. Not thread-safe. */
+/** What successive checks have seen of one transaction. Times are {@link Clocks#monotonic}. Not thread-safe. */
 final class TrackedTransaction {
 
     /** The longest pause between two queries or searches: 8 minutes by default. */
     static final int MAX_INTERVALS = 32;
 
+    /** The {@link #searchAt} of a transaction that waits for its first search. */
+    static final long AT_ONCE = Long.MIN_VALUE;
+
     private static final int MAX_LISTED = 100;
 
     final TxnID id;
     private final HangingSettings settings;
+    private final Clocks clocks;
     private final long firstSeen;
     private Optional<CoordinatorAnswer> coordinatorAnswer = Optional.empty();
     private Optional<HangingKind> kind = Optional.empty();
@@ -41,14 +47,15 @@ final class TrackedTransaction {
     private long answeredAt = Long.MIN_VALUE;
     private TransactionEvidence evidence = TransactionEvidence.of(Set.of());
     private boolean isSearched;
-    private long searchAt;
+    private long searchAt = AT_ONCE;
     private long knownAt;
     private long askAt;
     private int intervals = 1;
 
-    TrackedTransaction(TxnID id, HangingSettings settings, long now) {
+    TrackedTransaction(TxnID id, HangingSettings settings, Clocks clocks, long now) {
         this.id = id;
         this.settings = settings;
+        this.clocks = clocks;
         firstSeen = now;
         knownAt = now;
         askAt = now;
@@ -60,15 +67,16 @@ final class TrackedTransaction {
 
     /** Call this at most once per check, with an answer that is newer than the look at topics and subscriptions. */
     void onAnswer(CoordinatorAnswer answer, long now) {
-        Optional<HangingKind> seen = classify(answer, now);
+        long wall = clocks.wall();
+        Optional<HangingKind> seen = classify(answer, wall);
         answeredAt = now;
         isSecondLook = seen.isPresent() && seen.equals(kind);
         if (!isSecondLook) {
             kindSince = now;
             // Until the search, nothing shows that it is not in doubt.
-            evidence = TransactionEvidence.of(answer.facts(true, now));
+            evidence = TransactionEvidence.of(answer.facts(true, wall));
             isSearched = false;
-            searchAt = 0;
+            searchAt = AT_ONCE;
         }
         if (!is(CoordinatorAnswer.NotKnown.class)) {
             knownAt = now;
@@ -78,8 +86,8 @@ final class TrackedTransaction {
                         || (answer instanceof CoordinatorAnswer.Here here
                                 && here.status() == Status.OPEN
                                 && (isInDoubt
-                                        || !here.isRunning(
-                                                now - settings.minAge().toMillis())))
+                                        || here.timeLeft(wall)
+                                                < -settings.minAge().toMillis()))
                         || now - kindSince >= settings.minAge().toMillis());
         kind = seen;
         coordinatorAnswer = Optional.of(answer);
@@ -90,9 +98,9 @@ final class TrackedTransaction {
         isInDoubt = inDoubt;
     }
 
-    private Optional<HangingKind> classify(CoordinatorAnswer answer, long now) {
+    private Optional<HangingKind> classify(CoordinatorAnswer answer, long wall) {
         if (answer instanceof CoordinatorAnswer.Here here) {
-            return HangingKind.of(Optional.of(here.status()), isInDoubt || !here.isRunning(now));
+            return HangingKind.of(Optional.of(here.status()), isInDoubt || !here.isRunning(wall));
         }
         return answer instanceof CoordinatorAnswer.Forgotten
                 ? HangingKind.of(Optional.empty(), true)
@@ -102,8 +110,9 @@ final class TrackedTransaction {
     /** The coordinator has not called the transaction forgotten, and would soon say the same again. */
     void postponeQuery(CoordinatorAnswer answer, long now) {
         long interval = settings.interval().toMillis();
-        if (answer instanceof CoordinatorAnswer.Elsewhere running && running.timesOutAt() > now) {
-            askAt = Math.min(running.timesOutAt(), now + longestPause());
+        long wall = clocks.wall();
+        if (answer instanceof CoordinatorAnswer.Elsewhere running && running.timesOutAt() > wall) {
+            askAt = now + Math.min(running.timesOutAt() - wall, longestPause());
         } else {
             askAt = now + intervals * interval;
             intervals = Math.min(2 * intervals, MAX_INTERVALS);
@@ -194,7 +203,7 @@ final class TrackedTransaction {
 
     void searchAgain() {
         isSearched = false;
-        searchAt = 0;
+        searchAt = AT_ONCE;
     }
 
     boolean isGivenUp(List<LoadedParticipant> holders) {
@@ -215,20 +224,21 @@ final class TrackedTransaction {
     }
 
     /** Only a coordinator knows when a transaction began, and not after it has lost the first record. */
-    long age(long now) {
-        long begun = coordinatorAnswer.orElse(null) instanceof CoordinatorAnswer.Here here
-                ? here.transaction().getOpenTimestamp()
-                : 0;
-        return now - (begun > 0 ? begun : firstSeen);
+    long age(long now, long wall) {
+        return coordinatorAnswer.orElse(null) instanceof CoordinatorAnswer.Here here
+                        && here.transaction().getOpenTimestamp() > 0
+                ? here.age(wall)
+                : now - firstSeen;
     }
 
     HangingKind kind() {
         return kind.orElseThrow();
     }
 
-    HangingReport.Hanging describe(List<LoadedParticipant> holders, long now) {
+    HangingReport.Hanging describe(List<LoadedParticipant> holders, long now, long wall) {
         List<Participant> participants = evidence.participants(id, holders).stream()
-                .sorted(Comparator.comparing(participant -> !participant.cannotEnd()))
+                .sorted(Comparator.comparing((Participant each) -> !each.cannotEnd())
+                        .thenComparing(each -> !each.state().equals(Namespaces.HAS_LEFT)))
                 .limit(MAX_LISTED)
                 .toList();
         List<String> topics = participants.stream()
@@ -239,11 +249,11 @@ final class TrackedTransaction {
         TransactionEvidence all = evidence.andOpenIn(holders);
         Ruling ruling = all.ruling();
         boolean isBeforeTimeout =
-                coordinatorAnswer.orElse(null) instanceof CoordinatorAnswer.Here here && here.isRunning(now);
+                coordinatorAnswer.orElse(null) instanceof CoordinatorAnswer.Here here && here.isRunning(wall);
         return new HangingReport.Hanging(
                 id.toString(),
                 isBeforeTimeout ? Fact.IN_DOUBT.toString() : kind().toString(),
-                age(now),
+                age(now, wall),
                 ruling.decision().map(Decision::toString).orElse(null),
                 participants,
                 ruling.commands(TxnIds.fromPulsar(id), topics, giveUp),

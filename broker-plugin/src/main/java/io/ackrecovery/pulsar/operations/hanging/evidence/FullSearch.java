@@ -10,12 +10,12 @@ import io.ackrecovery.log.survey.FoundLog;
 import io.ackrecovery.log.survey.StoredLogs;
 import io.ackrecovery.pulsar.operations.hanging.access.PulsarCalls;
 import io.ackrecovery.pulsar.operations.hanging.access.UnloadedLogs;
+import io.ackrecovery.pulsar.runtime.Clocks;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.internal.TieredStorageAdvice;
 import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -46,7 +46,7 @@ final class FullSearch {
     private record Found(Set<Fact> facts, List<Participant> logs) {}
 
     private final UnloadedLogs unloaded;
-    private final InstantSource clock;
+    private final Clocks clocks;
     private final Map<TxnId, Found> found = new HashMap<>();
     private final List<String> unreadable = new ArrayList<>();
     private final List<String> withGaps = new ArrayList<>();
@@ -60,11 +60,11 @@ final class FullSearch {
     /** Where the current log has ledgers that the bookies have deleted. */
     private Optional<String> tieredStorage = Optional.empty();
 
-    FullSearch(UnloadedLogs unloaded, InstantSource clock, Set<TxnId> transactions) {
+    FullSearch(UnloadedLogs unloaded, Clocks clocks, Set<TxnId> transactions) {
         this.unloaded = unloaded;
-        this.clock = clock;
+        this.clocks = clocks;
         transactions.forEach(each -> found.put(each, new Found(EnumSet.noneOf(Fact.class), new ArrayList<>())));
-        progressedAt = clock.millis();
+        progressedAt = clocks.monotonic();
         askedAt = progressedAt;
     }
 
@@ -216,7 +216,7 @@ final class FullSearch {
     }
 
     private boolean proceed() {
-        progressedAt = clock.millis();
+        progressedAt = clocks.monotonic();
         if (isAbandoned()) {
             giveUp("the client has stopped asking");
         }
@@ -228,7 +228,7 @@ final class FullSearch {
     }
 
     private boolean isLongAgo(long time) {
-        return clock.millis() - time > PATIENCE * unloaded.calls().timeout().toMillis();
+        return clocks.monotonic() - time > PATIENCE * unloaded.calls().timeout().toMillis();
     }
 
     private void giveUp(String reason) {
@@ -239,7 +239,7 @@ final class FullSearch {
 
     /** Answers when the search is done, or after this time. */
     CompletableFuture<SearchProgress> progress(TxnId transaction, Duration wait) {
-        askedAt = clock.millis();
+        askedAt = clocks.monotonic();
         if (isLongAgo(progressedAt)) {
             giveUp("no answer from "
                     + (searched < all.size() ? all.get(searched).asTopic() : "the metadata store")

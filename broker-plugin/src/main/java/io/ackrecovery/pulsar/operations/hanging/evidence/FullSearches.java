@@ -4,10 +4,9 @@ import io.ackrecovery.admin.hanging.SearchProgress;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.pulsar.operations.hanging.access.PulsarCalls;
 import io.ackrecovery.pulsar.operations.hanging.access.UnloadedLogs;
+import io.ackrecovery.pulsar.runtime.Clocks;
 import io.ackrecovery.store.record.TxnId;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -26,17 +25,17 @@ public final class FullSearches {
     private record Running(FullSearch search, Set<TxnId> incident) {}
 
     private final UnloadedLogs unloaded;
-    private final InstantSource clock;
+    private final Clocks clocks;
     private final Map<TxnId, Running> running = new HashMap<>();
 
     /** The last complete search for an incident. */
     private @Nullable Running kept;
 
-    private Instant keptUntil = Instant.MIN;
+    private long keptUntil = Long.MIN_VALUE;
 
-    public FullSearches(UnloadedLogs unloaded, InstantSource clock) {
+    public FullSearches(UnloadedLogs unloaded, Clocks clocks) {
         this.unloaded = unloaded;
-        this.clock = clock;
+        this.clocks = clocks;
     }
 
     /**
@@ -48,7 +47,7 @@ public final class FullSearches {
      */
     public CompletableFuture<SearchProgress> progress(TxnId transaction, Set<TxnId> incident, Duration wait) {
         running.values().removeIf(each -> each.search().isAbandoned());
-        if (clock.instant().isAfter(keptUntil)) {
+        if (clocks.monotonic() > keptUntil) {
             kept = null;
         }
         if (!running.containsKey(transaction)) {
@@ -68,7 +67,7 @@ public final class FullSearches {
                     && own.search().isComplete()
                     && !own.incident().isEmpty()) {
                 kept = own;
-                keptUntil = clock.instant().plus(KEPT_FOR);
+                keptUntil = clocks.monotonic() + KEPT_FOR.toMillis();
             }
             return progress;
         });
@@ -77,6 +76,6 @@ public final class FullSearches {
     private Running start(TxnId transaction, Set<TxnId> incident) {
         Set<TxnId> all = new HashSet<>(incident);
         all.add(transaction);
-        return new Running(new FullSearch(unloaded, clock, all).start(), incident);
+        return new Running(new FullSearch(unloaded, clocks, all).start(), incident);
     }
 }

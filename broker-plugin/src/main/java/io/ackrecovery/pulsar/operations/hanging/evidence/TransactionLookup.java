@@ -94,11 +94,10 @@ public final class TransactionLookup {
             return CompletableFuture.completedFuture(
                     new Known(id, coordinatorAnswer.facts(false, now), null, null, List.of()));
         }
-        // Zero if the first record was skipped.
-        long begun = here.transaction().getOpenTimestamp();
-        Long begunAt = begun > 0 ? begun : null;
-        Long timesOutAt =
-                begun > 0 ? begun + Math.min(here.transaction().getTimeoutAt(), Long.MAX_VALUE - begun) : null;
+        // The timestamp is zero if the first record was skipped.
+        boolean isDated = here.transaction().getOpenTimestamp() > 0;
+        Long begunAt = isDated ? now - here.age(now) : null;
+        Long timesOutAt = isDated ? now + here.timeLeft(now) : null;
         return search.isInDoubt(TxnIds.toPulsar(id), here).thenCompose(inDoubt -> {
             Set<Fact> facts = here.facts(inDoubt, now);
             CompletableFuture<List<Participant>> listed = facts.contains(Fact.RUNNING)

@@ -11,12 +11,14 @@ import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import io.ackrecovery.admin.hanging.HangingReport;
+import io.ackrecovery.pulsar.logs.TransactionAges;
 import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorAnswer;
 import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
 import io.ackrecovery.pulsar.operations.hanging.access.LoadedParticipant;
 import io.ackrecovery.pulsar.operations.hanging.access.PulsarCalls;
 import io.ackrecovery.pulsar.operations.hanging.evidence.EvidenceSearch;
 import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionEvidence;
+import io.ackrecovery.pulsar.runtime.Clocks;
 import io.ackrecovery.pulsar.runtime.HangingSettings;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.internal.TransactionCounter;
@@ -44,6 +46,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class BrokerCheckTest {
 
@@ -62,9 +65,11 @@ class BrokerCheckTest {
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
     private final MetadataStore store = MetadataStoreFactory.create(
             "memory:local", MetadataStoreConfig.builder().build());
-    private final LongTransactions lists =
-            new LongTransactions(store, new PulsarCalls(Runnable::run, Duration.ofMinutes(1)));
-    private final BrokerCheck check = new BrokerCheck(SETTINGS, () -> now, coordinators, evidence, lists);
+    private final PulsarCalls calls = new PulsarCalls(Runnable::run, Duration.ofMinutes(1));
+    private final LongTransactions ofOtherBroker = new LongTransactions(store, calls);
+    private long nanos = -Duration.ofDays(1).toNanos();
+    private final BrokerCheck check = new BrokerCheck(
+            SETTINGS, new Clocks(() -> now, () -> nanos), coordinators, evidence, new LongTransactions(store, calls));
 
     BrokerCheckTest() throws MetadataStoreException {}
 
@@ -154,11 +159,12 @@ class BrokerCheckTest {
             TxnID id = new TxnID(0, other);
             TxnMeta transaction = mock(TxnMeta.class);
             when(transaction.id()).thenReturn(id);
+            when(transaction.status()).thenReturn(TxnStatus.OPEN);
             running.put(id, transaction);
             open.put(id, List.of());
         });
         if (areListed) {
-            lists.publish(Map.of(0L, new Coordinators.Local(running, stats)), 0).join();
+            publish(running);
         }
         answers(new CoordinatorAnswer.Elsewhere(Long.MAX_VALUE, 1, Status.OPEN));
         when(coordinators.ask(hanging)).thenReturn(completedFuture(FORGOTTEN));
@@ -220,12 +226,9 @@ class BrokerCheckTest {
 
     @Test
     void eachStatusInALocalCoordinatorGetsItsOwnTime() {
-        TxnMeta transaction = mock(TxnMeta.class);
-        when(transaction.id()).thenReturn(ID);
-        when(transaction.status()).thenReturn(TxnStatus.OPEN);
-        when(transaction.getOpenTimestamp()).thenReturn(now.toEpochMilli());
-        when(transaction.getTimeoutAt()).thenReturn(10 * INTERVAL.toMillis());
-        when(coordinators.local()).thenReturn(Map.of(0L, new Coordinators.Local(Map.of(ID, transaction), stats)));
+        TxnMeta transaction = begin(INTERVAL.multipliedBy(10));
+        when(coordinators.local())
+                .thenReturn(Map.of(0L, new Coordinators.Local(Map.of(ID, transaction), stats, Optional.empty())));
         open.clear();
         assertThat(checks(12).count()).isZero();
         assertThat(checks(1).transactions().get(0).kind()).isEqualTo("overdue");
@@ -249,10 +252,11 @@ class BrokerCheckTest {
             TxnID id = new TxnID(0, number);
             TxnMeta transaction = mock(TxnMeta.class);
             when(transaction.id()).thenReturn(id);
+            when(transaction.status()).thenReturn(TxnStatus.OPEN);
             running.put(id, transaction);
             open.put(id, List.of());
         }
-        lists.publish(Map.of(0L, new Coordinators.Local(running, stats)), 0).join();
+        publish(running);
         answers(new CoordinatorAnswer.NotKnown("a participant is not loaded"));
         TxnID hanging = new TxnID(0, 49);
         open.put(hanging, List.of());
@@ -262,6 +266,80 @@ class BrokerCheckTest {
 
         assertThat(report.count()).isOne();
         assertThat(report.notKnown()).isEmpty();
+    }
+
+    /** The coordinator would query their topics, also in a namespace that has left. */
+    @Test
+    void doesNotAskAboutAListedTransactionUntilTheListDropsIt() {
+        publish(Map.of(ID, begin(Duration.ofHours(1))));
+        checks(100);
+        verify(coordinators, never()).ask(any());
+
+        publish(Map.of());
+
+        assertThat(checks(2).count()).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 1})
+    void aLookFindsWhatWasSeenBeforeAStepOfTheWallClock(int hours) {
+        checks(1);
+        now = now.plus(Duration.ofHours(hours));
+
+        long begun = check.beginLook(open);
+
+        assertThat(check.look(open, begun).join().pending()).isOne();
+        assertThat(check.look(open, begun).join().count()).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 1})
+    void aStepOfTheWallClockNeitherHastensNorDelaysAFinding(int hours) {
+        checks(1);
+        now = now.plus(Duration.ofHours(hours));
+
+        checks(1);
+        verify(coordinators, never()).stats(anyLong());
+        assertThat(checks(2).transactions())
+                .singleElement()
+                .satisfies(found -> assertThat(found.ageInMillis()).isEqualTo(45_000));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aTransactionIsOverdueOnlyByBothClocks(boolean isReplayed) {
+        TxnMeta transaction = begin(INTERVAL.multipliedBy(10));
+        TransactionAges ages = new TransactionAges(() -> nanos);
+        ages.onLoaded(now.toEpochMilli());
+        if (!isReplayed) {
+            ages.onBegun(ID);
+        }
+        when(coordinators.local())
+                .thenReturn(Map.of(0L, new Coordinators.Local(Map.of(ID, transaction), stats, Optional.of(ages))));
+
+        now = now.plus(Duration.ofHours(1));
+        assertThat(checks(12).count()).isZero();
+        assertThat(checks(1).transactions().get(0).ageInMillis()).isEqualTo(13 * INTERVAL.toMillis());
+
+        now = now.minus(Duration.ofHours(2));
+        assertThat(checks(1).count()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 1})
+    void aStepOfTheWallClockDoesNotChangeWhetherALoadAfterALossIsRecent(int hours) {
+        TransactionAges ages = new TransactionAges(() -> nanos);
+        ages.onLoaded(now.toEpochMilli());
+        stats.recoverEndTime = now.toEpochMilli();
+        stats.leastSigBits = TransactionCounter.NUMBERS_OF_A_GAP;
+        List<Coordinators.Local> loaded = List.of(new Coordinators.Local(Map.of(), stats, Optional.of(ages)));
+        RecentSkips skips = new RecentSkips(() -> now, () -> Long.MIN_VALUE);
+
+        now = now.plus(Duration.ofHours(hours));
+
+        assertThat(skips.any(SETTINGS, loaded)).isTrue();
+        checks(40);
+        assertThat(skips.any(SETTINGS, loaded)).isFalse();
     }
 
     @Test
@@ -281,6 +359,21 @@ class BrokerCheckTest {
         verify(coordinators, never()).load(anyLong());
     }
 
+    private TxnMeta begin(Duration timeout) {
+        TxnMeta transaction = mock(TxnMeta.class);
+        when(transaction.id()).thenReturn(ID);
+        when(transaction.status()).thenReturn(TxnStatus.OPEN);
+        when(transaction.getOpenTimestamp()).thenReturn(now.toEpochMilli());
+        when(transaction.getTimeoutAt()).thenReturn(timeout.toMillis());
+        return transaction;
+    }
+
+    private void publish(Map<TxnID, TxnMeta> running) {
+        ofOtherBroker
+                .publish(Map.of(0L, new Coordinators.Local(running, stats, Optional.empty())), now.toEpochMilli(), 0)
+                .join();
+    }
+
     private void answers(CoordinatorAnswer coordinatorAnswer) {
         when(coordinators.ask(any())).thenReturn(completedFuture(coordinatorAnswer));
     }
@@ -289,6 +382,7 @@ class BrokerCheckTest {
         HangingReport report = HangingReport.EMPTY;
         for (int i = 0; i < count; i++) {
             now = now.plus(INTERVAL);
+            nanos += INTERVAL.toNanos();
             report = check.run(open).join();
         }
         return report;
