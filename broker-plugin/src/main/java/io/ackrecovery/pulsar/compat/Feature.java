@@ -12,6 +12,7 @@ public enum Feature {
     DISPATCHER_DIAGNOSIS("diagnosis of dispatchers", PENDING_ACK_RECOVERY),
     COORDINATOR_RECOVERY("recovery of coordinators", null),
     COORDINATOR_METRICS("metrics of batched coordinator writes", COORDINATOR_RECOVERY),
+    GIVEN_UP_END("guard given-up-end", COORDINATOR_RECOVERY),
     BUFFER_RECOVERY("recovery of transaction buffers", null),
     STORING_WHILE_STOPPED("storing messages while a recovery has stopped", BUFFER_RECOVERY),
     SHARED_SNAPSHOT_READS("shared snapshot reads of topics without transactions", BUFFER_RECOVERY),

@@ -6,6 +6,7 @@ import static io.ackrecovery.pulsar.compat.Feature.COORDINATOR_METRICS;
 import static io.ackrecovery.pulsar.compat.Feature.COORDINATOR_RECOVERY;
 import static io.ackrecovery.pulsar.compat.Feature.DISPATCHER_DIAGNOSIS;
 import static io.ackrecovery.pulsar.compat.Feature.GATHERING;
+import static io.ackrecovery.pulsar.compat.Feature.GIVEN_UP_END;
 import static io.ackrecovery.pulsar.compat.Feature.LASTING_SINGLE_READS;
 import static io.ackrecovery.pulsar.compat.Feature.PENDING_ACK_METRICS;
 import static io.ackrecovery.pulsar.compat.Feature.PENDING_ACK_RECOVERY;
@@ -73,6 +74,8 @@ enum Member {
             "transactionMetadataStoreService",
             TransactionMetadataStoreService.class),
     BROKER(COORDINATOR_RECOVERY, Owner.COORDINATORS, "pulsarService", PulsarService.class),
+    /** {@code TransactionReader} looks for its name on the stack. */
+    END_ATTEMPT(GIVEN_UP_END, Owner.COORDINATORS, "endTxnInTransactionBuffer(TxnID, int)", CompletableFuture.class),
     COORDINATOR_WRITER_METRICS(
             COORDINATOR_METRICS,
             Owner.COORDINATOR_PROVIDER,

@@ -82,6 +82,11 @@ public final class StockInternals {
         write(Member.MAX_INDEX_LAG, store, records);
     }
 
+    /** The name of the broker's method that sends a commit or abort to topics. Needs {@link Feature#GIVEN_UP_END}. */
+    public static String endAttemptMethod() {
+        return ((Method) PULSAR.get(Member.END_ATTEMPT)).getName();
+    }
+
     /** Whether {@link #individualAcks}, {@link #cumulativeAck} and {@link #ongoingTransactions} work. */
     public static boolean showsOpenTransactions() {
         return Stream.of(Member.INDIVIDUAL_ACKS, Member.CUMULATIVE_ACK, Member.ONGOING_TRANSACTIONS)
