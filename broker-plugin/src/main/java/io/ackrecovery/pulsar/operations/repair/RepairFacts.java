@@ -3,8 +3,8 @@ package io.ackrecovery.pulsar.operations.repair;
 import io.ackrecovery.log.bookkeeper.BufferSnapshots;
 import io.ackrecovery.pulsar.compat.Provider;
 import io.ackrecovery.pulsar.operations.diagnose.UnfinishedRecoveries;
-import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorAnswer;
 import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
+import io.ackrecovery.store.record.CoordinatorRecord.Status;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -17,7 +17,6 @@ import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.common.naming.TopicName;
 import org.apache.pulsar.compaction.Compactor;
-import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,10 +55,10 @@ record RepairFacts(
         Set<Long> running = new HashSet<>();
         Set<Long> ending = new HashSet<>();
         Coordinators.local(broker)
-                .forEach((id, coordinator) -> coordinator.unfinished().values().forEach(transaction -> {
-                    if (transaction.status() != TxnStatus.OPEN) {
+                .forEach((id, coordinator) -> coordinator.all().forEach(here -> {
+                    if (here.status() != Status.OPEN) {
                         ending.add(id);
-                    } else if (CoordinatorAnswer.Here.of(transaction).isRunning(now)) {
+                    } else if (here.isRunning(now)) {
                         running.add(id);
                     }
                 }));
