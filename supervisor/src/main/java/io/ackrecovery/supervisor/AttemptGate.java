@@ -33,9 +33,19 @@ final class AttemptGate {
         return phase == RecoveryPhase.RECOVERED || phase == RecoveryPhase.STOPPED;
     }
 
+    /** The rest of the backoff; null outside one. */
     Duration nextRetryIn() {
+        return timeUntil(retryAt);
+    }
+
+    /** The rest of the backoff if it is extended to this total; null outside one. */
+    Duration nextRetryIn(Duration total) {
+        return timeUntil(failedAt + total.toNanos());
+    }
+
+    private Duration timeUntil(long at) {
         return isIn(RecoveryPhase.BACKING_OFF)
-                ? Duration.ofNanos(Math.max(0, retryAt - setup.ticker().nanos()))
+                ? Duration.ofNanos(Math.max(0, at - setup.ticker().nanos()))
                 : null;
     }
 
@@ -48,9 +58,9 @@ final class AttemptGate {
     }
 
     /** @param retry whether this recovery has failed or stalled */
-    void awaitPermit(boolean retry, int failures) {
+    void awaitPermit(boolean urgent, boolean retry, int failures) {
         enter(RecoveryPhase.AWAITING_PERMIT);
-        setup.permits().request(id, retry, failures);
+        setup.permits().request(id, urgent, retry, failures);
     }
 
     void backOff(Duration delay, int failedAttempt) {
@@ -64,6 +74,16 @@ final class AttemptGate {
         long left = Math.min(retryAt - now, failedAt + total.toNanos() - now);
         release();
         startBackoff(Duration.ofNanos(Math.max(0, left)), failedAttempt);
+    }
+
+    /** Whether the current backoff ends before this total. */
+    boolean isBackoffBelow(Duration total) {
+        return retryAt - failedAt < total.toNanos();
+    }
+
+    /** Lets the backoff that has just passed go on until this total. */
+    void extendBackoff(Duration total, int failedAttempt) {
+        startBackoff(nextRetryIn(total), failedAttempt);
     }
 
     private void startBackoff(Duration delay, int failedAttempt) {

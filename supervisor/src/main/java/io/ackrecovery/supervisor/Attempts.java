@@ -1,13 +1,18 @@
 package io.ackrecovery.supervisor;
 
-import io.ackrecovery.supervisor.permit.PermitQueue;
+import io.ackrecovery.supervisor.policy.Backoff;
 import io.ackrecovery.supervisor.policy.Verdict;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 
 /** Counts the attempts of one recovery, and queues the next one: for a first permit, or for a retry permit. */
 final class Attempts {
+    /** With an attempt, this lets an urgent recovery notice within 10 s that its cause has ended. */
+    private static final Duration URGENT_BACKOFF = Duration.ofSeconds(5);
+
     private final String id;
     private final boolean urgent;
     private final SupervisorSetup<?> setup;
@@ -61,7 +66,7 @@ final class Attempts {
             early.stopAwaitingStorage();
         }
         int waiting = failures.history().failuresWithoutProgress() + (unresponsive ? 1 : 0);
-        gate.awaitPermit(isRetry(), urgent ? PermitQueue.URGENT : waiting);
+        gate.awaitPermit(urgent, isRetry(), waiting);
     }
 
     RecoveryCommand.BeginAttempt begin() {
@@ -121,26 +126,53 @@ final class Attempts {
     void onDeferred(Throwable cause) {
         gate.release();
         failures.addUncounted(cause, false);
-        Duration delay = early.isBackoffEnded()
-                ? Duration.ZERO
-                : setup.settings().pacing().backoff().max();
+        Duration delay = early.isBackoffEnded() ? Duration.ZERO : longestBackoff();
         setup.observer()
                 .attemptFailed(
                         id, number, gate.phase(), Objects.requireNonNull(cause.getCause()), new Verdict.Restart(delay));
         gate.backOff(delay, number);
     }
 
+    /** Limits the backoff of an urgent recovery. */
+    Verdict shorten(Verdict verdict) {
+        Duration longest = longestBackoff();
+        return early.shorten(
+                verdict instanceof Verdict.Restart restart && restart.after().compareTo(longest) > 0
+                        ? new Verdict.Restart(longest)
+                        : verdict);
+    }
+
+    private Duration longestBackoff() {
+        Backoff backoff = setup.settings().pacing().backoff();
+        return urgent
+                ? Collections.min(List.of(backoff.max(), Collections.max(List.of(backoff.min(), URGENT_BACKOFF))))
+                : backoff.max();
+    }
+
+    /** In an outage, a backoff goes on until the recovery's turn to probe, but never beyond {@code backoff.max}. */
+    private boolean needsTurn() {
+        return setup.outage().isProbing() && !urgent && !early.anyLeft() && gate.isBackoffBelow(longestBackoff());
+    }
+
+    /** The longest that the backoff can still take as things stand; null outside a backoff. */
+    Duration nextRetryIn() {
+        return needsTurn() ? gate.nextRetryIn(longestBackoff()) : gate.nextRetryIn();
+    }
+
     void onBackoffPassed(int failedAttempt) {
-        if (gate.isIn(RecoveryPhase.BACKING_OFF)
-                && failedAttempt == number
-                && (early.anyLeft()
-                        || setup.outage().mayRetry(id, failures.history().failuresWithoutProgress()))) {
-            awaitPermit(false);
+        if (!gate.isIn(RecoveryPhase.BACKING_OFF) || failedAttempt != number) {
+            return;
+        }
+        if (needsTurn() && !setup.outage().mayRetry(id, failures.history().failuresWithoutProgress())) {
+            gate.extendBackoff(longestBackoff(), number);
+        } else {
+            retryNow();
         }
     }
 
-    /** The recovery may retry during an outage. Its backoff has passed. */
-    void probe() {
+    /** Ends the backoff. */
+    void retryNow() {
+        gate.release();
         awaitPermit(false);
     }
 
@@ -156,8 +188,7 @@ final class Attempts {
     void endBackoff() {
         early.endBackoff();
         if (gate.isIn(RecoveryPhase.BACKING_OFF)) {
-            gate.release();
-            awaitPermit(false);
+            retryNow();
         } else if (failed && gate.isAttempting()) {
             // The report of a failure with that cause may be on its way.
             early.allow(1);

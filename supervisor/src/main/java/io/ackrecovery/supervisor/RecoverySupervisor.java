@@ -89,8 +89,7 @@ public final class RecoverySupervisor {
             PhaseCounts phases = new PhaseCounts();
             RecoveryObserver guarded = RecoveryObserver.all(phases, observer);
             Permits permits = new Permits(context.getSelf(), timers, settings, share, retries, ticker);
-            OutageBreaker breaker =
-                    new OutageBreaker(settings.outage(), settings.maxRetryPermits(), settings.maxRecoveries());
+            OutageBreaker breaker = new OutageBreaker(settings.outage(), settings.maxRecoveries());
             RetryProbes probes = new RetryProbes(timers, settings.outage().probeInterval());
             OutageWatch outage = new OutageWatch(breaker, permits, guarded, probes, ticker);
             WakeUps wakeUps = new WakeUps(timers, settings.pacing().backoff(), ticker);
@@ -115,8 +114,8 @@ public final class RecoverySupervisor {
      * @param id any text, unique among the recoveries of this supervisor
      * @param request passed to the {@link RecoveryFactory}; must have the type that the factory expects
      * @param skipAllowed whether lost data is skipped without asking, where the policy permits it
-     * @param urgent whether the recovery gets the next permit, before those that have waited longer. For an
-     *     urgent recovery, the permits of other recoveries that are queued at a server count as free
+     * @param urgent for the few recoveries that many users wait for. They have permits of their own, outside any lease. Their
+     *     backoff is at most 5 s, or {@code backoff.min} if that is longer, and an outage does not extend it
      */
     public record Recover<R>(String id, R request, boolean skipAllowed, boolean urgent, ActorRef<Outcome> replyTo)
             implements Command {
@@ -145,7 +144,7 @@ public final class RecoverySupervisor {
             return new Recover<>(id, request, true, urgent, replyTo);
         }
 
-        /** Returns a copy that gets the next permit. */
+        /** Returns a copy that waits for no recovery that is not urgent. */
         public Recover<R> asUrgent() {
             return new Recover<>(id, request, skipAllowed, true, replyTo);
         }

@@ -241,7 +241,7 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
                 replayed.progress(),
                 replayed.gaps(),
                 failures.lastCause(),
-                gate.nextRetryIn(),
+                attempts.nextRetryIn(),
                 gate.isIn(RecoveryPhase.RECOVERING)
                         ? timeLeft.estimate(replayed.progress(), setup.ticker().nanos())
                         : null,

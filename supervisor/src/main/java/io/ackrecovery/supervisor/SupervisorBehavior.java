@@ -247,7 +247,7 @@ final class SupervisorBehavior<R> extends AbstractBehavior<Command> {
     }
 
     private Behavior<Command> onProbesDue(ProbesDue message) {
-        setup.outage().takeProbes().forEach(id -> toAttempts(id, Attempts::probe));
+        setup.outage().takeProbes().forEach(id -> toAttempts(id, Attempts::retryNow));
         return this;
     }
 

@@ -70,7 +70,7 @@ final class Verdicts {
 
     private Verdict verdictFor(Failure failure, boolean skipApproved) {
         if (failure.unlistedCrash()) {
-            return freshStartOrStop(failure);
+            return attempts.shorten(freshStartOrStop(failure));
         }
         if (skipApproved && failure.skippable()) {
             return new Verdict.Skip();
@@ -79,7 +79,7 @@ final class Verdicts {
         Pacing pacing = setup.settings().pacing();
         double random = setup.random().nextDouble();
         Verdict verdict = setup.policy().decide(failure.cause(), failures.history(), maySkip, pacing, random);
-        return attempts.early().shorten(verdict);
+        return attempts.shorten(verdict);
     }
 
     /** A crash without a row gets one fresh start. A lack of memory gets any number, because it can pass. */

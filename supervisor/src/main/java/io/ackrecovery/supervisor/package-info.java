@@ -7,7 +7,7 @@
  *
  * <ul>
  *   <li>{@code policy} decides what happens after a failure. It maps exception classes to verdicts and sets the backoff.
- *   <li>{@code permit} limits how many attempts may run, and limits retries further during an outage.
+ *   <li>{@code permit} limits how many attempts may run, and slows retries down during an outage.
  *   <li>{@code status} contains what operators and embedding programs see: snapshots, events and log lines.
  *   <li>{@code cluster} shares the limits between the nodes of a cluster.
  *   <li>{@code settings} reads the settings from a configuration.

@@ -25,7 +25,7 @@ public final class LocalSupervision {
     public LocalSupervision(SupervisorSettings settings, PermitShare share, Ticker ticker) {
         long stalledAfter = settings.stalledAfter().toNanos();
         this.ticker = ticker;
-        breaker = new OutageBreaker(settings.outage(), settings.maxRetryPermits(), settings.maxRecoveries());
+        breaker = new OutageBreaker(settings.outage(), settings.maxRecoveries());
         first = new PermitQueue(
                 settings.maxPermits(), new LeaseLimit(share, ticker), stalledAfter, () -> stalledAfter, ticker);
         retries = new PermitQueue(
@@ -94,13 +94,11 @@ public final class LocalSupervision {
 
     public void failed(String id) {
         breaker.failed(id, ticker.nanos());
-        retries.setActiveLimit(breaker.permitLimit());
     }
 
     public void succeeded(String id, boolean retry) {
         if (retry || breaker.state() == OutageState.CLOSED) {
             breaker.succeeded(id, ticker.nanos());
-            retries.setActiveLimit(breaker.permitLimit());
         }
     }
 

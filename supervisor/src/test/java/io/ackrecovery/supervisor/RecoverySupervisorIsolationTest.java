@@ -7,7 +7,6 @@ import io.ackrecovery.supervisor.RecoveryCommand.GiveUp;
 import io.ackrecovery.supervisor.TestFailures.Unavailable;
 import io.ackrecovery.supervisor.policy.AttemptGivenUp;
 import io.ackrecovery.supervisor.status.OutageState;
-import io.ackrecovery.supervisor.status.Outcome;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import io.ackrecovery.supervisor.status.SupervisorStatus;
 import java.time.Duration;
@@ -107,15 +106,9 @@ class RecoverySupervisorIsolationTest {
     }
 
     @Test
-    void anUrgentRecoveryDoesNotWaitForThePermitsOfQueuedAttempts() {
+    void anUrgentRecoveryWaitsForNoOther() {
         IntStream.range(0, 3).forEach(i -> supervisor.recover("r" + i));
-        supervisor.open("r0", 1);
-        supervisor.open("r1", 1);
-        supervisor.<Outcome>ask(replyTo -> new RecoverySupervisor.Recover<>("urgent", "request", false, true, replyTo));
-        assertThat(supervisor.commandsTo("urgent")).isEmpty();
-
-        supervisor.report(new RecoveryReport.Waiting("r0", 1, "busy", true));
-        supervisor.report(new RecoveryReport.Waiting("r1", 1, "busy", true));
+        supervisor.recoverUrgently("urgent");
 
         assertThat(supervisor.commandsTo("urgent")).containsExactly(new BeginAttempt(1, false));
         assertThat(supervisor.commandsTo("r2")).isEmpty();

@@ -109,8 +109,9 @@ class RecoverySupervisorWakeUpTest {
 
         assertThat(supervisor.status("", 100).recoveries())
                 .extracting(RecoveryStatus::phase)
-                .containsOnlyOnce(RecoveryPhase.OPENING)
-                .doesNotContain(RecoveryPhase.BACKING_OFF);
+                .doesNotContain(RecoveryPhase.BACKING_OFF)
+                .filteredOn(RecoveryPhase.OPENING::equals)
+                .hasSize(16);
     }
 
     @Test

@@ -90,6 +90,11 @@ public final class SupervisorHarness {
         return ask(replyTo -> new RecoverySupervisor.Recover<>(id, "request", skipAllowed, replyTo));
     }
 
+    TestInbox<Outcome> recoverUrgently(String id) {
+        return ask(
+                replyTo -> RecoverySupervisor.Recover.of(id, "request", replyTo).asUrgent());
+    }
+
     public TestInbox<RecoverySupervisor.Closed> close(String id) {
         return ask(replyTo -> new RecoverySupervisor.Close(id, replyTo));
     }

@@ -79,7 +79,7 @@ class DashboardIT {
     private static void seesTheOutage(Browser browser) throws Exception {
         Pause.until(() -> browser.text("#outage").contains("Outage"));
         assertThat(browser.text("#live")).isEqualTo("live");
-        assertThat(browser.text("#outage-text")).contains("retried one at a time");
+        assertThat(browser.text("#outage-text")).contains("retries are slowed down");
         Pause.until(() -> number(browser, "backing_off") > 0);
         assertThat(browser.text(".row[data-phase=backing_off]:not([hidden]) .cause"))
                 .contains("LogUnavailable");

@@ -20,6 +20,7 @@ import org.apache.pulsar.common.naming.NamespaceName;
 import org.apache.pulsar.common.naming.SystemTopicNames;
 import org.apache.pulsar.common.naming.TopicName;
 import org.apache.pulsar.common.policies.data.PersistencePolicies;
+import org.apache.zookeeper.server.ZooKeeperServer;
 
 /**
  * One broker on two bookies, and the means of its operator. Cases use it one after the other, with a {@link #reset} after each.
@@ -75,6 +76,10 @@ final class FaultScene implements AutoCloseable {
 
     int metadataConnections() {
         return cluster.zooKeeper().getNumAliveConnections();
+    }
+
+    ZooKeeperServer zooKeeper() {
+        return cluster.zooKeeper();
     }
 
     String bookieId(int bookie) {

@@ -33,8 +33,10 @@ class RemediesIT {
     /** One attempt may have looked up its settings just before the remedy. */
     private static final int MAX_ATTEMPTS_AFTER_REMEDY = 2;
 
+    /** The last row leaves an outage behind, which would slow down the retries of later ones. */
     private static Stream<Remedy> rows() {
-        return Stream.concat(BookieRemedies.ALL.stream(), OffloadRemedies.all().stream());
+        return Stream.of(BookieRemedies.ALL, OffloadRemedies.all(), List.of(FailingLogs.ROW))
+                .flatMap(List::stream);
     }
 
     /** Each row has its own broker, because a replay that is stuck blocks its thread for all later rows. */

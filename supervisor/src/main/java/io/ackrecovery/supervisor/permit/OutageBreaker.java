@@ -11,32 +11,25 @@ import java.util.Map;
  * latest result of each recovery counts. Keeps the results of at most {@code capacity} recoveries.
  */
 public final class OutageBreaker {
-    /** After four successes, all permits are available: an outage of few recoveries has no more successes to give. */
-    private static final int DOUBLES_BELOW = 8;
+    /** So many recoveries must succeed in a row to end an outage, unless fewer can begin one. */
+    private static final int SUCCESSES_TO_END = 4;
 
     private final OutageSettings settings;
-    private final int maxPermits;
     private final int capacity;
     private final Map<String, Event> events = new LinkedHashMap<>();
     private int failing;
     private OutageState state = OutageState.CLOSED;
-    private int permitLimit;
+    private int successes;
 
     private record Event(boolean failed, long at) {}
 
-    public OutageBreaker(OutageSettings settings, int maxPermits, int capacity) {
+    public OutageBreaker(OutageSettings settings, int capacity) {
         this.settings = settings;
-        this.maxPermits = maxPermits;
         this.capacity = capacity;
-        this.permitLimit = maxPermits;
     }
 
     public OutageState state() {
         return state;
-    }
-
-    public int permitLimit() {
-        return permitLimit;
     }
 
     /** How many recoveries have a failure as their latest result within the window. */
@@ -49,7 +42,7 @@ public final class OutageBreaker {
         note(id, new Event(true, now));
         if (state == OutageState.HALF_OPEN || state == OutageState.CLOSED && isOutage()) {
             state = OutageState.OPEN;
-            permitLimit = 1;
+            successes = 0;
             // Successes before the outage do not count: the next success of each recovery is its first.
             events.values().removeIf(event -> !event.failed());
         }
@@ -61,9 +54,10 @@ public final class OutageBreaker {
         if (state == OutageState.CLOSED || !first) {
             return;
         }
-        permitLimit = permitLimit < DOUBLES_BELOW ? Math.min(maxPermits, permitLimit * 2) : maxPermits;
-        boolean isFullyOpen = state == OutageState.HALF_OPEN && permitLimit == maxPermits;
-        state = isFullyOpen ? OutageState.CLOSED : OutageState.HALF_OPEN;
+        successes++;
+        state = successes < Math.min(SUCCESSES_TO_END, settings.minRecoveries())
+                ? OutageState.HALF_OPEN
+                : OutageState.CLOSED;
     }
 
     /** Removes results older than the window, unless there is an outage. */

@@ -6,7 +6,7 @@ import io.ackrecovery.supervisor.status.RecoveryObserver;
 import java.time.Duration;
 import java.util.List;
 
-/** Feeds the {@link OutageBreaker}, applies its limit to the retry permits, and notifies the observer when an outage starts or ends. */
+/** Feeds the {@link OutageBreaker}, lets retries take turns while it is open, and notifies the observer when an outage starts or ends. */
 public final class OutageWatch {
     private final OutageBreaker breaker;
     private final Permits permits;
@@ -28,15 +28,14 @@ public final class OutageWatch {
         return breaker.state();
     }
 
-    /** @deprecated use {@link Permits#retryLimit} */
-    @Deprecated
-    public int permitLimit() {
-        return breaker.permitLimit();
+    /** Whether recoveries whose backoff has passed take turns. */
+    public boolean isProbing() {
+        return state() == OutageState.OPEN;
     }
 
     /** Returns whether a recovery whose backoff has passed may retry now. If not, a later {@link #takeProbes} returns it. */
     public boolean mayRetry(String id, int failures) {
-        return state() != OutageState.OPEN || probes.tryProbe(id, failures);
+        return !isProbing() || probes.tryProbe(id, failures);
     }
 
     public void leaveProbes(String id) {
@@ -44,14 +43,13 @@ public final class OutageWatch {
     }
 
     public List<String> takeProbes() {
-        return probes.take(state() == OutageState.OPEN);
+        return probes.take(isProbing());
     }
 
     public void failed(String id) {
         OutageState before = breaker.state();
-        int limitBefore = breaker.permitLimit();
         breaker.failed(id, ticker.nanos());
-        follow(before, limitBefore);
+        follow(before);
     }
 
     /**
@@ -64,18 +62,17 @@ public final class OutageWatch {
             return;
         }
         OutageState before = breaker.state();
-        int limitBefore = breaker.permitLimit();
         breaker.succeeded(id, ticker.nanos());
-        follow(before, limitBefore);
+        follow(before);
     }
 
     public void forgetOld() {
         breaker.forget(ticker.nanos());
     }
 
-    private void follow(OutageState before, int limitBefore) {
-        if (breaker.permitLimit() != limitBefore) {
-            permits.limitRetries(breaker.permitLimit());
+    private void follow(OutageState before) {
+        if (before != OutageState.OPEN && isProbing()) {
+            permits.restartPacing();
         }
         if (before == OutageState.CLOSED && breaker.state() == OutageState.OPEN) {
             beganAt = ticker.nanos();

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * The permits that a supervisor may use until the lease expires. After that, new attempts are limited to the fallback permits, and running
+ * The permits that a supervisor may use for recoveries that are not urgent, until the lease expires. After that, new attempts are limited to the fallback permits, and running
  * attempts may continue for {@code attemptLimit}.
  *
  * @param share for recoveries that have not failed
@@ -13,7 +13,7 @@ import java.util.Objects;
  * @param expiresAt on the supervisor's {@link Ticker}
  * @param attemptLimit time from the expiry until the attempts beyond the fallback permits are ended; the oldest ones continue
  * @param grows whether the permits are only a start, to which the supervisor adds while its reads do not wait. Such a
- *     lease does not limit urgent or stalled attempts, nor a kind of recovery for which it has no permits
+ *     lease does not limit stalled attempts, nor a kind of recovery for which it has no permits
  */
 public record PermitLease(
         PermitShare share, PermitShare retries, long expiresAt, Duration attemptLimit, boolean grows) {

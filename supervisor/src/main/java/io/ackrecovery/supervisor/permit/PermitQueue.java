@@ -3,7 +3,6 @@ package io.ackrecovery.supervisor.permit;
 import io.ackrecovery.supervisor.policy.Ticker;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,25 +13,19 @@ import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
 /**
- * The permits for one kind of recovery, and the queue for them. Recoveries with fewer failures are served first, and those with equally
- * many in order of arrival. Contains each recovery at most once, either waiting or holding a permit.
+ * The permits for one kind of recovery, and the queue for them. The recovery with the fewest failures is served first. If it has passed
+ * the one that has waited longest, that one is next, so that new arrivals starve none. Contains each recovery at most once, either waiting
+ * or holding a permit.
  */
 public final class PermitQueue {
 
-    /** In place of a number of failures: served before all others, and also with the permit of a queued holder. */
-    public static final int URGENT = -1;
-
-    private final Map<String, Waiting> waiting = new HashMap<>();
+    /** In order of arrival. */
+    private final Map<String, Waiting> waiting = new LinkedHashMap<>();
 
     private final NavigableSet<Waiting> queue =
             new TreeSet<>(Comparator.comparingInt(Waiting::failures).thenComparingLong(Waiting::number));
     /** In the order in which the permits were granted. */
     private final Map<String, Holder> held = new LinkedHashMap<>();
-
-    private final Set<String> urgent = new HashSet<>();
-
-    /** The holders that wait for their turn at a server, without the urgent ones. Each makes room for an urgent one. */
-    private final Set<String> queued = new HashSet<>();
 
     /** Former holders whose attempts go on. Each holds a permit again when its log responds, even beyond the limit. */
     private final Set<String> parked = new HashSet<>();
@@ -43,8 +36,8 @@ public final class PermitQueue {
     private final LongSupplier openStalledAfter;
     private final Ticker ticker;
     private final int limit;
-    private int activeLimit;
     private long lastNumber;
+    private boolean oldestIsNext;
 
     private record Waiting(String id, int failures, long number) {}
 
@@ -58,7 +51,6 @@ public final class PermitQueue {
      */
     public PermitQueue(int limit, LeaseLimit leased, long stalledAfter, LongSupplier openStalledAfter, Ticker ticker) {
         this.limit = limit;
-        this.activeLimit = limit;
         this.leased = leased;
         this.stalledAfter = stalledAfter;
         this.openStalledAfter = openStalledAfter;
@@ -81,12 +73,9 @@ public final class PermitQueue {
         leased.lease(lease);
     }
 
-    /** Limits how many holders may be active, that is, not stalled. Does not revoke permits that are already held. */
-    public void setActiveLimit(int most) {
-        if (most < activeLimit) {
-            growth.startOver();
-        }
-        activeLimit = most;
+    /** Takes back the permits that a growing lease has gained. Their holders keep them. */
+    void restartGrowth() {
+        growth.startOver();
     }
 
     public void add(String id, int failures) {
@@ -97,17 +86,12 @@ public final class PermitQueue {
         Waiting last = new Waiting(id, failures, ++lastNumber);
         waiting.put(id, last);
         queue.add(last);
-        if (failures == URGENT) {
-            urgent.add(id);
-        }
     }
 
     /** Returns whether the recovery was waiting or held a permit. */
     public boolean remove(String id) {
         growth.remove(id);
-        urgent.remove(id);
         parked.remove(id);
-        queued.remove(id);
         Waiting waited = waiting.remove(id);
         if (waited != null) {
             queue.remove(waited);
@@ -117,7 +101,6 @@ public final class PermitQueue {
 
     /** The log is open and has responded. */
     void responded(String id) {
-        queued.remove(id);
         if (parked.remove(id) || held.containsKey(id)) {
             held.put(id, new Holder(ticker.nanos(), false));
         }
@@ -144,7 +127,7 @@ public final class PermitQueue {
             growth.waited(id, isQueued);
         }
         if (isQueued) {
-            queued(id);
+            responded(id);
         }
     }
 
@@ -159,46 +142,43 @@ public final class PermitQueue {
 
     /** The lowest of the limits that apply now. */
     int currentLimit() {
-        return Math.min(permits(), Math.min(activeLimit, grownLease()));
+        return Math.min(permits(), grownLease());
     }
 
     /** Returns whether this has freed a permit. */
     boolean park(String id) {
         growth.remove(id);
-        queued.remove(id);
         return held.remove(id) != null && parked.add(id);
     }
 
-    /** The holder only waits for its turn at a server that keeps answering. */
-    void queued(String id) {
-        responded(id);
-        if (held.containsKey(id) && !urgent.contains(id)) {
-            queued.add(id);
-        }
-    }
-
-    /** Whether the first waiting recovery can get a permit, if the rate of starts allows it. */
+    /** Whether a waiting recovery can get a permit, if the rate of starts allows it. */
     boolean hasRoomForNext() {
         if (waiting.isEmpty()) {
             return false;
         }
-        boolean isUrgent = queue.first().failures() == URGENT;
-        int lent = isUrgent ? queued.size() : 0;
-        int mostActive = isUrgent ? activeLimit + lent : Math.min(activeLimit, grownLease());
-        return held.size() < permits() + lent && (held.size() < mostActive || active() < mostActive);
+        int mostActive = grownLease();
+        return held.size() < permits() && (held.size() < mostActive || active() < mostActive);
     }
 
     /** Grants the available permits and returns the recoveries that got one. */
     public List<String> grant() {
         List<String> granted = new ArrayList<>();
         while (hasRoomForNext() && leased.tryStart()) {
-            String next = queue.pollFirst().id();
-            waiting.remove(next);
+            String next = takeNext();
             held.put(next, new Holder(ticker.nanos(), true));
             growth.began(next, ticker.nanos());
             granted.add(next);
         }
         return granted;
+    }
+
+    private String takeNext() {
+        Waiting oldest = waiting.values().iterator().next();
+        Waiting next = oldestIsNext ? oldest : queue.first();
+        oldestIsNext = !next.equals(oldest);
+        queue.remove(next);
+        waiting.remove(next.id());
+        return next.id();
     }
 
     /**
@@ -221,7 +201,6 @@ public final class PermitQueue {
         if (held.size() - taken.size() >= permits) {
             return List.of();
         }
-        taken.forEach(queued::remove);
         // An attempt that is opening its log ends quickly once given up, so it keeps its permit until then.
         taken.forEach(id -> held.computeIfPresent(
                 id, (same, holder) -> holder.opening() ? new Holder(ticker.nanos(), false) : null));

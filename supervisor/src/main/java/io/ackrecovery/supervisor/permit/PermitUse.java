@@ -2,6 +2,7 @@ package io.ackrecovery.supervisor.permit;
 
 /**
  * The permits of a supervisor. Recoveries that have failed ("retries") have separate permits; the first three values do not include them.
+ * No value includes urgent recoveries.
  *
  * @param inUse permits held by recoveries that have not failed
  * @param waiting recoveries that have not failed and wait for a permit

@@ -6,6 +6,7 @@ import io.ackrecovery.supervisor.RecoverySupervisor.PermitsDue;
 import io.ackrecovery.supervisor.SupervisorSettings;
 import io.ackrecovery.supervisor.policy.Ticker;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -15,6 +16,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * Grants the permits for attempts. Recoveries that have failed have separate permits, so that they never delay one that has not.
+ * Urgent recoveries have as many permits of both kinds to themselves, which no lease limits or counts.
  *
  * <p>A part of the supervisor; only used on its thread. Permits are granted only by {@link #grant}. This class sends {@link PermitsDue} to
  * the supervisor when a permit may be available, and the supervisor then calls {@code grant}. So no permit is granted while the supervisor
@@ -26,6 +28,9 @@ public final class Permits {
     private final Ticker ticker;
     private final PermitQueue first;
     private final PermitQueue retries;
+    private final PermitQueue urgentFirst;
+    private final PermitQueue urgentRetries;
+    private final List<PermitQueue> queues;
     private final OpenTimes openTimes;
     private final int maxEnding;
     /** Attempts that have lost their permit and have not ended yet. */
@@ -61,84 +66,90 @@ public final class Permits {
                 stalledAfter,
                 () -> stalledAfter,
                 ticker);
+        this.urgentFirst = new PermitQueue(
+                settings.maxPermits(),
+                new LeaseLimit(PermitShare.UNLIMITED, ticker),
+                stalledAfter,
+                openTimes::stalledAfter,
+                ticker);
+        this.urgentRetries = new PermitQueue(
+                settings.maxRetryPermits(),
+                new LeaseLimit(PermitShare.UNLIMITED, ticker),
+                stalledAfter,
+                () -> stalledAfter,
+                ticker);
+        this.queues = List.of(urgentFirst, urgentRetries, first, retries);
     }
 
     /**
      * Enqueues a recovery.
      *
      * @param retry whether the recovery has failed or stalled since its Recover
-     * @param failures in a row without progress, or {@link PermitQueue#URGENT}; recoveries with fewer failures are served first
+     * @param failures in a row without progress; see {@link PermitQueue} for the order
      */
-    public void request(String id, boolean retry, int failures) {
-        (retry ? retries : first).add(id, failures);
+    public void request(String id, boolean urgent, boolean retry, int failures) {
+        if (urgent) {
+            (retry ? urgentRetries : urgentFirst).add(id, failures);
+        } else {
+            (retry ? retries : first).add(id, failures);
+        }
         notifySupervisor();
     }
 
     /** Releases the permit or leaves the queue; no effect if the recovery has neither. */
     public void release(String id) {
-        if (first.remove(id) | retries.remove(id) | ending.remove(id)) {
+        if (queues.stream().anyMatch(queue -> queue.remove(id)) | ending.remove(id)) {
             notifySupervisor();
         }
     }
 
     /** A log was opened, possibly by an attempt that has lost its permit. */
     public void opened(long nanos) {
-        openTimes.add(nanos, first.held() + retries.held());
+        openTimes.add(nanos, queues.stream().mapToInt(PermitQueue::held).sum());
     }
 
     /** The log of this recovery has responded, so its attempt has not stalled. */
     public void responded(String id) {
-        first.responded(id);
-        retries.responded(id);
-    }
-
-    /** @deprecated use {@link #waited} */
-    @Deprecated
-    public void queued(String id) {
-        waited(id, true);
+        queues.forEach(queue -> queue.responded(id));
     }
 
     /**
      * A read has waited noticeably.
      *
-     * @param queued whether its server keeps answering. Then the attempt has not stalled, and holds up no urgent one
+     * @param queued whether its server keeps answering. Then the attempt has not stalled
      */
     public void waited(String id, boolean queued) {
-        first.waited(id, queued);
-        retries.waited(id, queued);
+        queues.forEach(queue -> queue.waited(id, queued));
         notifyIfRoom();
     }
 
     /** Like {@link #responded}, for a log that has returned entries. */
     public void progressed(String id) {
-        first.progressed(id);
-        retries.progressed(id);
+        queues.forEach(queue -> queue.progressed(id));
         notifyIfRoom();
     }
 
     /** The attempt has reached the end of its log. To be called before {@link #release}. */
     public void completed(String id) {
-        first.completed(id);
-        retries.completed(id);
+        queues.forEach(queue -> queue.completed(id));
     }
 
     private void notifyIfRoom() {
-        if (first.hasRoomForNext() || retries.hasRoomForNext()) {
+        if (queues.stream().anyMatch(PermitQueue::hasRoomForNext)) {
             notifySupervisor();
         }
     }
 
     /** The attempt needs no permit until its log has {@link #responded}. */
     public void park(String id) {
-        if (first.park(id) || retries.park(id)) {
+        if (queues.stream().anyMatch(queue -> queue.park(id))) {
             notifySupervisor();
         }
     }
 
-    /** Limits how many retries that have not stalled may run at the same time. */
-    void limitRetries(int most) {
-        retries.setActiveLimit(most);
-        notifySupervisor();
+    /** Paced retries begin with their first permits again, because the storage may be slow when it returns. */
+    void restartPacing() {
+        retries.restartGrowth();
     }
 
     /** Replaces the lease. Running attempts may continue until {@code attemptLimit} after the new lease expires. */
@@ -164,7 +175,10 @@ public final class Permits {
      * immediately. Some first wait for their target, so at most {@code max-permits} may be ending at the same time.
      */
     public List<String> revokeStalled() {
-        List<String> taken = first.revokeStalled(maxEnding - ending.size());
+        List<String> taken = new ArrayList<>();
+        for (PermitQueue queue : List.of(urgentFirst, first)) {
+            taken.addAll(queue.revokeStalled(maxEnding - ending.size() - taken.size()));
+        }
         ending.addAll(taken);
         taken.forEach(id -> openTimes.onRevoked());
         return taken;
@@ -173,11 +187,11 @@ public final class Permits {
     /** Grants the available permits and returns the recoveries that got one. */
     public List<String> grant() {
         due = false;
-        List<String> granted = Stream.of(first, retries)
-                .flatMap(queue -> queue.grant().stream())
-                .toList();
+        List<String> granted =
+                queues.stream().flatMap(queue -> queue.grant().stream()).toList();
         PermitsDue more = new PermitsDue();
-        long until = Math.min(first.nanosToNextPermit(), retries.nanosToNextPermit());
+        long until =
+                queues.stream().mapToLong(PermitQueue::nanosToNextPermit).min().orElseThrow();
         if (until == Long.MAX_VALUE) {
             timers.cancel(more);
         } else {
@@ -191,7 +205,7 @@ public final class Permits {
         return first.currentLimit();
     }
 
-    /** How many retries may run now, by the settings, the lease and an outage. */
+    /** How many retries may run now, by the settings and the lease. */
     public int retryLimit() {
         return retries.currentLimit();
     }

@@ -9,8 +9,8 @@ import java.util.Map;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Selects the recoveries that may retry during an outage: one per {@code outage.probe-interval}, out of those whose backoff has passed.
- * The one with the fewest failures goes first, so that logs that always fail do not delay the others. At most {@code max-recoveries} wait
+ * Selects the recoveries that retry sooner than {@code backoff.max} during an outage: one per {@code outage.probe-interval}, out of those whose backoff has passed.
+ * The one with the fewest failures goes first, since it is the most likely to succeed. At most {@code max-recoveries} wait
  * here.
  */
 public final class RetryProbes {

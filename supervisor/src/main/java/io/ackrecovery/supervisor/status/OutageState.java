@@ -2,10 +2,10 @@ package io.ackrecovery.supervisor.status;
 
 /** Whether many recoveries fail at the same time. */
 public enum OutageState {
-    /** No outage: recoveries that have failed may use all retry permits. */
+    /** No outage: each recovery retries after its own backoff. */
     CLOSED,
-    /** Outage: one retry at a time probes whether it is over. */
+    /** Outage: backoffs last until {@code backoff.max}, except for one probe in each interval. */
     OPEN,
-    /** A probe succeeded: the number of retry permits doubles with each further success until the fourth frees all. */
+    /** A probe succeeded: backoffs are as usual. The fourth success in a row ends the outage. */
     HALF_OPEN
 }

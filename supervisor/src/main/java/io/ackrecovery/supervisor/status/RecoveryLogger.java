@@ -107,8 +107,8 @@ public class RecoveryLogger implements RecoveryObserver {
     public void outageBegan(int failing) {
         outage = true;
         log.warn(
-                "Outage detected: {} recoveries are failing. Failed recoveries are retried one at a time until it ends;"
-                        + " others are not limited",
+                "Outage detected: {} recoveries are failing. Until it ends, each is retried at least once per"
+                        + " backoff.max; others are not limited",
                 failing);
     }
 

@@ -86,7 +86,7 @@ public interface RecoveryObserver {
     default void closeOverdue(String id) {}
 
     /**
-     * An outage was detected. Until it ends, recoveries that have failed are retried one at a time. Others are not limited.
+     * An outage was detected. Until it ends, most backoffs last until {@code backoff.max}. Recoveries that have not failed are not limited.
      *
      * @param failing how many different recoveries failed within the window
      */

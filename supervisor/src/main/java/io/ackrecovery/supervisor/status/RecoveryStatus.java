@@ -9,7 +9,7 @@ import java.util.List;
  * @param attempts attempts started so far
  * @param gaps the skipped gaps, at most {@code max-gaps}
  * @param lastCause class and message of the last failure; null if there was none, or after a complete recovery
- * @param nextRetryIn the rest of the backoff; null if the recovery is not backing off
+ * @param nextRetryIn the rest of the backoff, which in an outage a probe can end sooner; null if the recovery is not backing off
  * @param timeLeft how long the replay will take, estimated from its recent progress; null if unknown or if no replay is running
  * @param skippable whether the last failure can be skipped
  * @param skipAllowed whether lost data is skipped without asking

@@ -11,7 +11,7 @@ import java.util.Map;
  * @param byPhase number of recoveries in each phase; contains every phase
  * @param permitLimit permits for recoveries that have not failed
  * @param permitsInUse how many of them are held
- * @param retryPermitLimit permits for recoveries that have failed; lower during an outage or under a lease
+ * @param retryPermitLimit permits for recoveries that have failed; lower under a lease or {@code pace-retries}
  * @param retryPermitsInUse how many of them are held; can exceed the limit after it was lowered, or while attempts hang
  * @param more whether another page follows
  */

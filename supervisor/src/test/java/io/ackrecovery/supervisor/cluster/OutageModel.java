@@ -291,6 +291,7 @@ final class OutageModel {
                 backingOff.add(log);
                 failures.put(log, 1 + failedBefore);
                 after(local.backoff(1 + failedBefore, random.nextDouble()).toNanos(), () -> onBackoffPassed(log));
+                after(settings.pacing().backoff().max().toNanos(), () -> onLongestBackoffPassed(log, 1 + failedBefore));
             } else {
                 recovered++;
                 succeeded(log);
@@ -314,6 +315,13 @@ final class OutageModel {
             }
             probe();
             begin();
+        }
+
+        private void onLongestBackoffPassed(String log, int failure) {
+            if (failures.get(log) == failure && awaitingProbe.remove(log)) {
+                retry(log);
+                begin();
+            }
         }
 
         /** Retries one failed recovery per probe-interval. */

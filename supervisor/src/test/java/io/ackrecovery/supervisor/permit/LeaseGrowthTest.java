@@ -69,12 +69,6 @@ class LeaseGrowthTest {
     }
 
     @Test
-    void anUrgentRecoveryDoesNotWait() {
-        queue.add("coordinator", PermitQueue.URGENT);
-        assertThat(queue.grant()).containsExactly("coordinator");
-    }
-
-    @Test
     void laterRetriesStartOver() {
         complete(List.of("r0"));
         IntStream.range(0, 40).forEach(i -> queue.remove("r" + i));

@@ -7,19 +7,16 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class OutageBreakerTest {
-    private static final int MAX_PERMITS = 8;
     private final OutageSettings settings = new OutageSettings(Duration.ofSeconds(10), 5, 0.5, Duration.ofSeconds(5));
-    private final OutageBreaker breaker = new OutageBreaker(settings, MAX_PERMITS, 1000);
+    private final OutageBreaker breaker = new OutageBreaker(settings, 1000);
     private long now;
 
     @Test
     void opensWhenSeveralRecoveriesFail() {
         fail(0, 4);
         assertThat(breaker.state()).isEqualTo(OutageState.CLOSED);
-        assertThat(breaker.permitLimit()).isEqualTo(MAX_PERMITS);
         fail(4, 5);
         assertThat(breaker.state()).isEqualTo(OutageState.OPEN);
-        assertThat(breaker.permitLimit()).isEqualTo(1);
     }
 
     @Test
@@ -72,30 +69,24 @@ class OutageBreakerTest {
     }
 
     @Test
-    void permitsDoubleWithEachSuccessfulProbe() {
+    void theFourthSuccessEndsIt() {
         fail(0, 5);
-        succeed(0, 1);
+        succeed(0, 3);
         assertThat(breaker.state()).isEqualTo(OutageState.HALF_OPEN);
-        assertThat(breaker.permitLimit()).isEqualTo(2);
-        succeed(1, 2);
-        assertThat(breaker.permitLimit()).isEqualTo(4);
-        succeed(2, 3);
-        assertThat(breaker.permitLimit()).isEqualTo(MAX_PERMITS);
+        succeed(3, 4);
         assertThat(breaker.state()).isEqualTo(OutageState.CLOSED);
     }
 
     @Test
-    void theSmallestOutageEndsWithAnyNumberOfPermits() {
-        OutageBreaker wide = new OutageBreaker(settings, 64, 1000);
-        for (int i = 0; i < settings.minRecoveries(); i++) {
-            wide.failed("r" + i, now);
-        }
-        for (int i = 0; i < settings.minRecoveries(); i++) {
-            wide.succeeded("r" + i, now);
-        }
-
-        assertThat(wide.state()).isEqualTo(OutageState.CLOSED);
-        assertThat(wide.permitLimit()).isEqualTo(64);
+    void theSmallestOutageEnds() {
+        OutageBreaker touchy =
+                new OutageBreaker(new OutageSettings(settings.window(), 2, 0.5, settings.probeInterval()), 1000);
+        touchy.failed("a", now);
+        touchy.failed("b", now);
+        assertThat(touchy.state()).isEqualTo(OutageState.OPEN);
+        touchy.succeeded("a", now);
+        touchy.succeeded("b", now);
+        assertThat(touchy.state()).isEqualTo(OutageState.CLOSED);
     }
 
     @Test
@@ -104,7 +95,7 @@ class OutageBreakerTest {
         for (int i = 0; i < 100; i++) {
             succeed(0, 1);
         }
-        assertThat(breaker.permitLimit()).isEqualTo(2);
+        assertThat(breaker.state()).isEqualTo(OutageState.HALF_OPEN);
     }
 
     @Test
@@ -121,14 +112,13 @@ class OutageBreakerTest {
         succeed(0, 2);
         fail(2, 3);
         assertThat(breaker.state()).isEqualTo(OutageState.OPEN);
-        assertThat(breaker.permitLimit()).isEqualTo(1);
         succeed(0, 1);
         assertThat(breaker.state()).isEqualTo(OutageState.HALF_OPEN);
     }
 
     @Test
     void keepsAtMostCapacityResults() {
-        OutageBreaker small = new OutageBreaker(settings, MAX_PERMITS, 6);
+        OutageBreaker small = new OutageBreaker(settings, 6);
         for (int i = 0; i < 1000; i++) {
             small.succeeded("fine-" + i, now);
         }
@@ -136,18 +126,6 @@ class OutageBreakerTest {
             small.failed("sick-" + i, now);
         }
         assertThat(small.failing()).isEqualTo(6);
-    }
-
-    @Test
-    void closesAfterTwoProbesWithASinglePermit() {
-        OutageBreaker single = new OutageBreaker(settings, 1, 1000);
-        for (int i = 0; i < 5; i++) {
-            single.failed("r" + i, now);
-        }
-        single.succeeded("r0", now);
-        assertThat(single.permitLimit()).isEqualTo(1);
-        single.succeeded("r1", now);
-        assertThat(single.state()).isEqualTo(OutageState.CLOSED);
     }
 
     private void fail(int from, int to) {

@@ -23,29 +23,22 @@ class PermitQueueTest {
 
     @Test
     void fewerFailuresAreServedFirst() {
-        queue.add("thrice", 3);
         queue.add("once", 1);
+        queue.add("thrice", 3);
         queue.add("twice", 2);
         queue.add("once too", 1);
         assertThat(queue.grant()).containsExactly("once", "once too");
     }
 
     @Test
-    void eachQueuedHolderMakesRoomForOneUrgentRecovery() {
-        add("a", "b", "c");
-        queue.grant().forEach(queue::queued);
-        queue.responded("b");
-        for (String id : new String[] {"x", "y", "z"}) {
-            queue.add(id, PermitQueue.URGENT);
-        }
-        assertThat(queue.grant()).containsExactly("x");
-
-        queue.queued("x");
-        assertThat(queue.grant()).as("an urgent holder makes no room").isEmpty();
+    void newArrivalsStarveNoRecoveryWithManyFailures() {
+        queue.add("old", 20);
+        queue.add("older than the new", 20);
+        add("a", "b", "c", "d");
+        assertThat(queue.grant()).containsExactly("a", "old");
         queue.remove("a");
-        assertThat(queue.grant()).as("x has taken the place of a").isEmpty();
-        queue.queued("b");
-        assertThat(queue.grant()).containsExactly("y");
+        queue.remove("old");
+        assertThat(queue.grant()).containsExactly("b", "older than the new");
     }
 
     @Test
@@ -56,21 +49,6 @@ class PermitQueueTest {
         assertThat(queue.remove("c")).isFalse();
         queue.remove("a");
         assertThat(queue.grant()).containsExactly("d");
-    }
-
-    @Test
-    void loweringTheActiveLimitRevokesNoPermit() {
-        PermitQueue wide = queue(4);
-        for (String id : new String[] {"a", "b", "c", "d", "e"}) {
-            wide.add(id, 0);
-        }
-        assertThat(wide.grant()).hasSize(4);
-        wide.setActiveLimit(1);
-        wide.remove("a");
-        assertThat(wide.grant()).isEmpty();
-        assertThat(wide.held()).isEqualTo(3);
-        wide.setActiveLimit(4);
-        assertThat(wide.grant()).containsExactly("e");
     }
 
     /** On a busy machine, time passes between the revocation and the question when to come back. */
@@ -85,14 +63,21 @@ class PermitQueueTest {
 
     @Test
     void stalledHoldersCountOnlyAgainstTheTotalLimit() {
-        queue.setActiveLimit(1);
-        add("a", "b", "c");
-        assertThat(queue.grant()).containsExactly("a");
-        assertThat(queue.nanosToNextPermit()).isEqualTo(STALLED_AFTER);
+        PermitQueue paced = new PermitQueue(
+                2,
+                new LeaseLimit(PermitShare.UNLIMITED, true, () -> now),
+                STALLED_AFTER,
+                () -> STALLED_AFTER,
+                () -> now);
+        for (String id : new String[] {"a", "b", "c"}) {
+            paced.add(id, 0);
+        }
+        assertThat(paced.grant()).containsExactly("a");
+        assertThat(paced.nanosToNextPermit()).isEqualTo(STALLED_AFTER);
         now += STALLED_AFTER;
-        assertThat(queue.grant()).containsExactly("b");
+        assertThat(paced.grant()).containsExactly("b");
         now += STALLED_AFTER;
-        assertThat(queue.grant()).isEmpty();
+        assertThat(paced.grant()).isEmpty();
     }
 
     @Test

@@ -39,7 +39,7 @@ class IsolationSimulationTest {
         assertThat(result.figures().slowestHealthy()).isLessThan(SLOWEST_REPLAY.plus(SCHEDULING_DELAY));
     }
 
-    /** Among failed recoveries, the one with the fewest failures retries first. */
+    /** Among failed recoveries, the one with the fewest failures retries first: after a probe interval, and the timeout of an attempt. */
     @Test
     void hangingLogsHardlyDelayALogThatFailedOnce() {
         Duration arrival = EVERY.multipliedBy(HEALTHY);
@@ -49,7 +49,7 @@ class IsolationSimulationTest {
                 .requireIntact("the test");
 
         assertThat(result.figures().recovered()).isEqualTo(HEALTHY);
-        assertThat(result.figures().lastRecoveredAt()).isBetween(arrival, arrival.plusSeconds(15));
+        assertThat(result.figures().lastRecoveredAt()).isBetween(arrival, arrival.plusSeconds(5 + 30));
     }
 
     /** Like a broker that starts while bookies hang: no recovery has failed yet, and all wait for the same permits. */

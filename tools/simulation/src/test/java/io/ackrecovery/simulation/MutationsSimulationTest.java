@@ -48,8 +48,8 @@ class MutationsSimulationTest {
             inSupervisor(
                     "permit/Permits",
                     "let stalled attempts keep their permits",
-                    "first.revokeStalled(maxEnding - ending.size())",
-                    "first.revokeStalled(0)"),
+                    "queue.revokeStalled(maxEnding - ending.size() - taken.size())",
+                    "queue.revokeStalled(0)"),
             inSupervisor("Attempts", "treat slow logs as hanging", "        stalledAttempt = 0;\n", ""),
             inSupervisor(
                     "permit/OutageBreaker",
@@ -57,10 +57,10 @@ class MutationsSimulationTest {
                     "state == OutageState.CLOSED && isOutage()",
                     "false && isOutage()"),
             inSupervisor(
-                    "permit/OutageBreaker",
-                    "grant all permits in an outage",
-                    "permitLimit = 1;",
-                    "permitLimit = maxPermits;"),
+                    "Attempts",
+                    "wait for a probe beyond the longest backoff",
+                    "gate.extendBackoff(longestBackoff(), number);",
+                    "gate.extendBackoff(Duration.ofDays(1), number);"),
             inSupervisor(
                     "permit/RetryProbes",
                     "let all recoveries probe concurrently",

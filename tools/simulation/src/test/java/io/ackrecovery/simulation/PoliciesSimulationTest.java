@@ -18,7 +18,9 @@ class PoliciesSimulationTest {
 
     private static final int LOGS = 1_000;
     private static final int BROKERS = 4;
-    private static final int PERMITS = 32;
+    /** For first attempts and for retries. */
+    private static final int PERMITS = 32 + 16;
+
     private static final Duration OUTAGE = Duration.ofMinutes(15);
     private static final Duration SOON = Duration.ofSeconds(90);
 

@@ -16,9 +16,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * I1 in an outage: the supervisor detects the outage. Until a retry makes progress, failed recoveries retry one at a time, not
- * counting stalled attempts, and at most one recovery per {@code probe-interval} proceeds from its backoff to a retry. Those
- * that were woken need not wait for their turn.
+ * I1 in an outage: the supervisor detects the outage. Until a retry makes progress, at most one recovery per {@code probe-interval}
+ * ends its backoff before {@code backoff.max}. Those that were woken need not wait for their turn. I11: no backoff lasts longer.
  */
 final class Outages implements Trace.Watcher {
 
@@ -31,10 +30,9 @@ final class Outages implements Trace.Watcher {
         /** Recoveries that have failed or stalled since their Recover command. */
         final Set<Integer> retrying = new HashSet<>();
 
-        /** The time of the last report of each retry during the outage. */
-        final Map<Integer, Long> probing = new HashMap<>();
+        /** The time at which each current backoff began. */
+        final Map<Integer, Long> backingOff = new HashMap<>();
 
-        final Set<Integer> backingOff = new HashSet<>();
         final Map<Integer, Integer> earlyAttempts = new HashMap<>();
         boolean outage;
         boolean retrySucceeded;
@@ -50,23 +48,20 @@ final class Outages implements Trace.Watcher {
     private final World world;
     private final FailurePolicy policy;
     private final OutageSettings settings;
-    private final int maxRetryPermits;
-    private final long stalledAfter;
+    private final long backoffMax;
     private final Map<Integer, State> states = new HashMap<>();
 
     Outages(World world) {
         this.world = world;
         this.policy = world.scenario().failurePolicy();
         this.settings = world.settings().supervisor().outage();
-        this.maxRetryPermits = world.settings().supervisor().maxRetryPermits();
-        this.stalledAfter = world.settings().supervisor().stalledAfter().toNanos();
+        this.backoffMax = world.settings().supervisor().pacing().backoff().max().toNanos();
     }
 
     @Override
     public void on(Event event) {
         State state = states.computeIfAbsent(event.node(), none -> new State());
         if (event instanceof Event.AttemptFailed failed) {
-            state.probing.remove(failed.log());
             if (!(failed.cause() instanceof AttemptGivenUp)) {
                 state.retrying.add(failed.log());
             }
@@ -79,7 +74,6 @@ final class Outages implements Trace.Watcher {
             state.failing.remove(event.log());
             state.succeeding.put(event.log(), event.at());
             state.retrySucceeded |= state.retrying.contains(event.log());
-            state.probing.remove(event.log());
         } else if (event instanceof Event.PhaseEntered entered) {
             onPhase(entered, state);
         } else if (event instanceof Event.Commanded) {
@@ -95,7 +89,6 @@ final class Outages implements Trace.Watcher {
             state.earlyAttempts.put(event.log(), Paced.EARLY_ATTEMPTS);
         } else if (event instanceof Event.AttemptBegan) {
             state.earlyAttempts.computeIfPresent(event.log(), (same, left) -> left > 1 ? left - 1 : null);
-            onBegan(event, state);
         }
     }
 
@@ -106,18 +99,25 @@ final class Outages implements Trace.Watcher {
     }
 
     private void onPhase(Event.PhaseEntered entered, State state) {
-        boolean attempting = entered.phase() == RecoveryPhase.OPENING || entered.phase() == RecoveryPhase.RECOVERING;
-        if (attempting) {
-            state.probing.computeIfPresent(entered.log(), (same, before) -> entered.at());
-        } else {
-            state.probing.remove(entered.log());
-        }
         if (entered.phase() == RecoveryPhase.CLOSING) {
             state.retrying.remove(entered.log());
         }
         if (entered.phase() == RecoveryPhase.BACKING_OFF) {
-            state.backingOff.add(entered.log());
-        } else if (state.backingOff.remove(entered.log())
+            state.backingOff.put(entered.log(), entered.at());
+            return;
+        }
+        Long since = state.backingOff.remove(entered.log());
+        if (since == null) {
+            return;
+        }
+        long lasted = entered.at() - since;
+        if (lasted > backoffMax) {
+            world.trace()
+                    .broken(
+                            "I11",
+                            "the backoff of log-%d has lasted %d ms".formatted(entered.log(), lasted / 1_000_000));
+        }
+        if (lasted < backoffMax
                 && entered.phase() == RecoveryPhase.AWAITING_PERMIT
                 && !state.earlyAttempts.containsKey(entered.log())
                 && state.isBreakerOpen(entered)) {
@@ -143,24 +143,8 @@ final class Outages implements Trace.Watcher {
         boolean isOutage = failing >= settings.minRecoveries()
                 && failing >= settings.share() * (failing + state.succeeding.size());
         // The supervisor reports the outage before the failure that triggered it.
-        if (!state.outage && isOutage && maxRetryPermits > 1) {
+        if (!state.outage && isOutage) {
             world.trace().broken("I1", failing + " recoveries are failing, but no outage was detected");
-        }
-    }
-
-    private void onBegan(Event event, State state) {
-        if (!state.isBreakerOpen(event)) {
-            state.probing.clear();
-            return;
-        }
-        if (state.retrying.contains(event.log())) {
-            state.probing.put(event.log(), event.at());
-        }
-        long active = state.probing.values().stream()
-                .filter(lastReport -> event.at() - lastReport < stalledAfter)
-                .count();
-        if (active > 1) {
-            world.trace().broken("I1", "several concurrent retries in an outage: " + state.probing.keySet());
         }
     }
 }

@@ -150,8 +150,8 @@ function drawOutage({outage, byPhase, permits}) {
   setText("outage-title", outage === "open" ? "Outage" : "Outage ending");
   const waiting = `${plural(byPhase.backing_off, "recovery is", "recoveries are")} backing off`;
   setText("outage-text", outage === "open"
-    ? `Many recoveries fail at the same time. Failed recoveries are retried one at a time until a retry succeeds. ${waiting}.`
-    : `A retry has succeeded. Up to ${plural(permits.retryLimit, "retry", "retries")} at the same time; the limit doubles with each success. ${waiting}.`);
+    ? `Many recoveries fail at the same time. Their retries are slowed down until one succeeds. ${waiting}.`
+    : `A retry has succeeded. Up to ${plural(permits.retryLimit, "retry", "retries")} can run at the same time. ${waiting}.`);
   banner.hidden = false;
 }
 
