@@ -2,10 +2,8 @@ package io.ackrecovery.pulsar.coordinator;
 
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.compat.StockInternals;
-import io.ackrecovery.pulsar.runtime.BrokerSupervision;
 import io.ackrecovery.pulsar.runtime.BrokerSupervisions;
 import io.netty.util.Timer;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -60,16 +58,14 @@ public final class CoordinatorProvider implements TransactionMetadataStoreProvid
             if (!(factory instanceof ManagedLedgerFactoryImpl) && !reported.getAndSet(true)) {
                 LOG.warn("Transaction coordinators are not supervised: their logs are not stored in BookKeeper");
             }
-            Optional<BrokerSupervision> supervision =
-                    Optional.ofNullable(broker).flatMap(BrokerSupervisions::active);
-            if (supervision.isEmpty()) {
+            if (broker == null) {
                 return stockStore.get();
             }
             CoordinatorStore store =
                     new CoordinatorStore(broker, id, factory, config, timeouts, recovered, maxActive, writer, timer);
             return new CoordinatorLoadRequest(
                             broker,
-                            supervision.get(),
+                            BrokerSupervisions.of(broker),
                             id,
                             new CoordinatorSettings(factory, config, writer),
                             store,

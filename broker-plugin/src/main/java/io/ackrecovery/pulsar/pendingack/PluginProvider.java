@@ -52,11 +52,7 @@ public final class PluginProvider
             if (reason.isPresent()) {
                 return CompletableFuture.failedFuture(reason.get());
             }
-            Optional<BrokerSupervision> recovery = BrokerSupervisions.active(live.broker());
-            if (recovery.isEmpty()) {
-                return stock.checkInitializedBefore(subscription);
-            }
-            return LogLookup.mustLoad(live, recovery.get());
+            return LogLookup.mustLoad(live, BrokerSupervisions.of(live.broker()));
         });
     }
 
@@ -84,16 +80,13 @@ public final class PluginProvider
         if (reason.isPresent()) {
             return CompletableFuture.failedFuture(reason.get());
         }
-        Optional<BrokerSupervision> recovery = BrokerSupervisions.active(live.broker());
-        if (recovery.isEmpty()) {
-            return stock.newPendingAckStore(subscription);
-        }
-        TopicLog log = recovery.get().found().take(live).orElseGet(live::log);
+        BrokerSupervision recovery = BrokerSupervisions.of(live.broker());
+        TopicLog log = recovery.found().take(live).orElseGet(live::log);
         Supplier<CompletableFuture<PendingAckStore>> stockStore = () -> stock.newPendingAckStore(subscription);
-        SubscriptionLoadRequest load = new SubscriptionLoadRequest(live, log, recovery.get(), running, stockStore);
-        return LogLookup.findClaim(live, log, recovery.get())
+        SubscriptionLoadRequest load = new SubscriptionLoadRequest(live, log, recovery, running, stockStore);
+        return LogLookup.findClaim(live, log, recovery)
                 .thenCompose(claim ->
-                        LogLookup.claims(live, recovery.get()).newStore(subscription, claim, load::start, stockStore));
+                        LogLookup.claims(live, recovery).newStore(subscription, claim, load::start, stockStore));
     }
 
     /** Returns the admin API of a broker. */

@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.runtime;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import io.ackrecovery.supervisor.settings.GivenSettings;
@@ -11,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
@@ -48,8 +50,31 @@ final class BrokerProperties {
         });
     }
 
+    static Config defaults() {
+        return ConfigFactory.defaultReferenceUnresolved(BrokerProperties.class.getClassLoader());
+    }
+
+    /** The key of each name that is a setting, also of one that another spelling overrides. */
+    Map<String, String> keysByName(Properties brokerConf) {
+        Map<String, String> keys = new TreeMap<>();
+        brokerConf.stringPropertyNames().forEach(name -> keyOf(name).ifPresent(key -> keys.put(name, key)));
+        return keys;
+    }
+
+    /** The error for each name that {@link #read} refuses. */
+    Map<String, String> unknown(Properties brokerConf) {
+        Map<String, String> errors = new TreeMap<>();
+        brokerConf.stringPropertyNames().stream()
+                .filter(name -> name.startsWith(PREFIX) && keyOf(name).isEmpty())
+                .forEach(name -> errors.put(name, "broker.conf: " + describeUnknown(name)));
+        return errors;
+    }
+
     /** @throws IllegalArgumentException if a name begins with {@code ackRecovery} and is unknown */
     Config read(Properties brokerConf) {
+        unknown(brokerConf).values().stream().findFirst().ifPresent(error -> {
+            throw new IllegalArgumentException(error);
+        });
         Map<String, String> written = namesByKey(brokerConf);
         Map<String, ConfigValue> given = new HashMap<>();
         written.forEach((key, name) -> {
@@ -74,9 +99,11 @@ final class BrokerProperties {
                 .toList();
         Map<String, String> written = new TreeMap<>();
         for (String name : byPrecedence) {
-            String key = isCommentedOut(name) ? null : keysByLetters.get(letters(name));
+            String key = keyOf(name).orElse(null);
             if (key == null) {
-                reportUnknown(name);
+                if (looksLikeOurs(letters(name))) {
+                    warnings.accept(describeUnknown(name));
+                }
             } else if (written.putIfAbsent(key, name) != null) {
                 warnings.accept(name + " is ignored, because " + written.get(key) + " is set");
             }
@@ -84,26 +111,23 @@ final class BrokerProperties {
         return written;
     }
 
+    private Optional<String> keyOf(String name) {
+        return isCommentedOut(name) ? Optional.empty() : Optional.ofNullable(keysByLetters.get(letters(name)));
+    }
+
     /** Pulsar takes such a line for a property: a comment of another format, or one after a byte-order mark. */
     private static boolean isCommentedOut(String name) {
         return name.matches("\\P{ASCII}*\\p{Punct}.*");
     }
 
-    private void reportUnknown(String name) {
-        if (!looksLikeOurs(letters(name))) {
-            return;
-        }
+    private String describeUnknown(String name) {
         // A name that lacks its section is many edits away from the right one.
         String rest = StringUtils.substring(letters(name), PREFIX.length());
         String similar = Collections.min(
                 names,
                 Comparator.comparing((String other) -> !letters(other).contains(rest))
                         .thenComparingInt(other -> distance(letters(name), other)));
-        String message = name + " is not a setting of Ack Recovery; the most similar one is " + similar;
-        if (name.startsWith(PREFIX)) {
-            throw new IllegalArgumentException("broker.conf: " + message);
-        }
-        warnings.accept(message);
+        return name + " is not a setting of Ack Recovery; the most similar one is " + similar;
     }
 
     private static boolean looksLikeOurs(String letters) {

@@ -40,10 +40,6 @@ public final class BrokerSupervisions {
     /** Outlasts restarts. Not weak, because a load refers to its broker. */
     private static final Map<PulsarService, BrokerServices> SERVICES = new ConcurrentHashMap<>();
 
-    /** Brokers with an invalid setting. */
-    private static final Set<PulsarService> INACTIVE =
-            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
-
     /** Brokers that have the {@link ActiveMetric}. */
     private static final Set<PulsarService> MEASURED =
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
@@ -57,37 +53,22 @@ public final class BrokerSupervisions {
         operations = tools;
     }
 
-    /** @throws IllegalArgumentException naming the key, if a setting is invalid */
+    /** Also starts with an invalid setting: see {@link UsableSettings}. */
     public static BrokerSupervision of(PulsarService broker) {
         return BROKERS.computeIfAbsent(broker, BrokerSupervisions::start);
     }
 
-    /** Empty with an invalid setting: the broker then works as without the plug-in, so that its subscriptions remain available. */
-    public static Optional<BrokerSupervision> active(PulsarService broker) {
-        if (INACTIVE.contains(broker)) {
-            return Optional.empty();
-        }
-        try {
-            return Optional.of(of(broker));
-        } catch (IllegalArgumentException invalid) {
-            if (INACTIVE.add(broker)) {
-                LOG.error("Invalid setting, Ack Recovery is not active: {}", invalid.getMessage());
-            }
-            return Optional.empty();
-        }
-    }
-
     /** Does not start the supervision, which takes too long for the constructor of a topic. */
     public static Set<Guard> guards(PulsarService broker) {
-        return GUARDS.computeIfAbsent(broker, first -> {
-            try {
-                return settings(broker.getConfiguration()).guards().active();
-            } catch (IllegalArgumentException reportedByActive) {
-                return Set.of();
-            }
-        });
+        return GUARDS.computeIfAbsent(
+                broker,
+                first -> UsableSettings.read(broker.getConfiguration(), warning -> {})
+                        .settings()
+                        .guards()
+                        .active());
     }
 
+    /** @throws IllegalArgumentException naming the key, if a setting is invalid */
     public static BrokerSettings settings(ServiceConfiguration conf) {
         return BrokerSettings.read(conf, warning -> {});
     }
@@ -97,8 +78,12 @@ public final class BrokerSupervisions {
             throw new IllegalStateException("The broker is closed");
         }
         measure(broker);
-        ServiceConfiguration conf = broker.getConfiguration();
-        BrokerSettings settings = BrokerSettings.read(conf, warning -> LOG.warn("Check this setting: {}", warning));
+        UsableSettings usable =
+                UsableSettings.read(broker.getConfiguration(), warning -> LOG.warn("Check this setting: {}", warning));
+        usable.errors()
+                .forEach(error ->
+                        LOG.error("Invalid setting, so this broker joins no cluster of Ack Recovery: {}", error));
+        BrokerSettings settings = usable.settings();
         GUARDS.putIfAbsent(broker, settings.guards().active());
         BrokerServices services = SERVICES.computeIfAbsent(broker, first -> {
             BrokerServices started = new BrokerServices(settings, broker);

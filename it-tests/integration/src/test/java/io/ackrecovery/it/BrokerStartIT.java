@@ -78,22 +78,22 @@ class BrokerStartIT {
         }
     }
 
-    /** Needs a cluster without damaged logs: this broker would replay them in a loop, as a stock broker does. */
     @Test
-    void aBrokerWithAnUnknownSettingWorksAsWithoutThePlugin() throws Exception {
+    void aBrokerWithAnUnknownSettingNamesItOnceAndStaysActive() throws Exception {
         try (LogLines lines = LogLines.withBroker();
-                BrokerCluster undamaged = new BrokerCluster();
-                RunningBroker broker = undamaged.run(
+                RunningBroker broker = cluster.run(
                         BrokerCluster.OURS,
                         conf -> conf.getProperties().setProperty("ackRecoveryStoreOpenTimout", "7s"))) {
-            broker.client().subscribe("persistent://public/default/stock").close();
+            broker.client().subscribe("persistent://public/default/first").close();
             broker.client().subscribe("persistent://public/default/other").close();
 
             assertThat(lines.at(Level.ERROR))
                     .filteredOn(line -> line.startsWith("Invalid setting"))
-                    .containsExactly("Invalid setting, Ack Recovery is not active: " + MISSPELLED);
+                    .singleElement()
+                    .asString()
+                    .contains(MISSPELLED);
             assertThat(Metrics.ofPlugin(broker.broker().getWebServiceAddress()))
-                    .isEqualTo(Map.of("ack_recovery_active", 0.0, BrokerMetricsIT.BUILD, 1.0));
+                    .containsEntry("ack_recovery_active", 1.0);
         }
     }
 
