@@ -17,7 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
-import org.apache.bookkeeper.mledger.impl.MetaStore;
+import java.util.stream.Stream;
+import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.pulsar.metadata.api.GetResult;
 import org.apache.pulsar.metadata.api.MetadataStore;
 import org.apache.pulsar.metadata.api.MetadataStoreException.BadVersionException;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Confirms the approved gaps of topics. An admin of a tenant can set the property of {@link StoredApprovals} on a
  * topic, so a gap counts only if it is also in a record that only brokers write. Earlier versions wrote no such record:
- * the property alone suffices for ledgers that were closed before {@link #requireFrom}. Thread-safe.
+ * the property alone suffices for a ledger that was closed before {@link #requireFrom}, and no longer exists. Thread-safe.
  */
 public final class TopicApprovals {
     private static final Logger LOG = LoggerFactory.getLogger(TopicApprovals.class);
@@ -35,6 +36,7 @@ public final class TopicApprovals {
     private static final String REQUIRED_FROM = "/ack-recovery/approvals-required-from";
     private static final String RECORDS = "/ack-recovery/approvals/";
     private static final long ABSENT = -1;
+    private static final int LEDGERS_AT_ONCE = 32;
 
     private final MetadataStore store;
 
@@ -53,16 +55,22 @@ public final class TopicApprovals {
      * Returns the log without its unconfirmed approvals. Makes no request if it has no approvals at all.
      *
      * @param topic has not been read yet
-     * @param ledgers lists the ledgers of the topic
+     * @param stored has the metadata of the topic and its ledgers
      */
-    public CompletableFuture<PendingAckLog> confirmed(PendingAckLog topic, MetaStore ledgers) {
+    public CompletableFuture<PendingAckLog> confirmed(PendingAckLog topic, StoredMetadata stored) {
         ApprovedGaps claimed = topic.approved();
         if (claimed.isEmpty()) {
             return CompletableFuture.completedFuture(new ConfirmedLog(topic, claimed));
         }
         CompletableFuture<PendingAckLog> log = store.get(path(topic.name()))
                 .thenApply(TopicApprovals::gaps)
-                .thenCombine(earlierLedgers(topic.name(), ledgers), ApprovedGaps::and)
+                .thenCompose(recorded -> deletedEarlierLedgers(
+                                topic.name(),
+                                ledgersOf(claimed)
+                                        .filter(ledger -> !recorded.ledgers().contains(ledger))
+                                        .collect(Collectors.toSet()),
+                                stored)
+                        .thenApply(recorded::and))
                 .thenApply(allowed -> new ConfirmedLog(topic, retain(topic.name(), claimed, allowed)));
         return Stages.classified(log, FailureContext.of(topic.name(), "read its approved gaps"));
     }
@@ -77,16 +85,36 @@ public final class TopicApprovals {
         return properties.containsKey(StoredApprovals.PROPERTY);
     }
 
-    private CompletableFuture<ApprovedGaps> earlierLedgers(String topic, MetaStore ledgers) {
+    /** Whether the property of this topic names that ledger or a later one. It need not be confirmed. */
+    public static boolean hasAnyFrom(ManagedLedger topic, long ledger) {
+        return !StoredApprovals.read(topic.getName(), topic.getProperties(), new LogPosition(ledger, -1))
+                .isEmpty();
+    }
+
+    private static Stream<Long> ledgersOf(ApprovedGaps gaps) {
+        return Stream.concat(gaps.ledgers().stream(), EntrySet.copyOf(gaps.entries()).byLedger().keySet().stream());
+    }
+
+    /** Nothing shows who has set the property, so it must not give up data that can return. */
+    private CompletableFuture<ApprovedGaps> deletedEarlierLedgers(
+            String topic, Set<Long> claimed, StoredMetadata stored) {
         return store.get(REQUIRED_FROM)
                 .thenApply(found -> found.map(TopicApprovals::time).orElse(Long.MAX_VALUE))
                 .thenCombine(
-                        StoredMetadata.listed(ledgers, topic),
-                        (requiredFrom, listing) -> listing.ledgers().stream()
+                        stored.ledgers(topic),
+                        (requiredFrom, ledgers) -> ledgers.stream()
+                                .filter(ledger -> claimed.contains(ledger.id())
+                                        && ledger.offloaded().isEmpty())
                                 .filter(ledger -> ledger.closedAt() > 0 && ledger.closedAt() < requiredFrom)
                                 .map(Ledger::id)
-                                .collect(Collectors.toSet()))
-                .thenApply(earlier -> new ApprovedGaps(earlier, Set.of()));
+                                .toList())
+                .thenCompose(earlier -> Stages.forEach(
+                        earlier,
+                        LEDGERS_AT_ONCE,
+                        ledger -> stored.ledgerMetadata(ledger)
+                                .thenApply(found -> Optional.of(ledger).filter(deleted -> found.isEmpty()))))
+                .thenApply(deleted -> new ApprovedGaps(
+                        deleted.stream().flatMap(Optional::stream).collect(Collectors.toSet()), Set.of()));
     }
 
     private static ApprovedGaps retain(String topic, ApprovedGaps claimed, ApprovedGaps allowed) {
@@ -137,6 +165,12 @@ public final class TopicApprovals {
         @Override
         public ApprovedGaps approved() {
             return Objects.requireNonNull(confirmed.get());
+        }
+
+        /** A topic must hide each entry that its replay has not read, and would hide committed ones with a copy. */
+        @Override
+        public boolean skipsOnlyUnreadable() {
+            return true;
         }
 
         @Override

@@ -119,7 +119,7 @@ public final class ReadOnlyCluster implements AutoCloseable {
                 requireRecoverable(name)
                         .thenCompose(recoverable -> logs.open(name, abandoned))
                         .thenCompose(log -> LogKind.of(name) == LogKind.TRANSACTION_BUFFER
-                                ? approvals.confirmed(log, stored.metaStore())
+                                ? approvals.confirmed(log, stored)
                                 : CompletableFuture.completedFuture(log)),
                 FailureContext.of(name, "open"));
     }

@@ -104,6 +104,8 @@ class ReadOnlyClusterTest {
         String topic = "tenant/approvals/persistent/topic";
         long ledger = append(topic, 2).get(0).ledgerId();
         factory.open(topic, bookKeeper.config(100)).setProperty("ack-recovery.approved-gaps", "1 " + ledger);
+        assertThat(approved(topic)).as("of a ledger that exists").isEqualTo("1");
+        owner.deleteLedger(ledger);
         assertThat(approved(topic)).as("before any broker confirms").isEqualTo("1 " + ledger);
 
         TopicApprovals approvals = new TopicApprovals(bookKeeper.metadataStore());

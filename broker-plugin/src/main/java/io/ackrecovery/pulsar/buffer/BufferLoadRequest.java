@@ -8,6 +8,7 @@ import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.ManagedLedgerLog;
 import io.ackrecovery.log.bookkeeper.Positions;
+import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import io.ackrecovery.pulsar.buffer.BufferStart.Source;
 import io.ackrecovery.pulsar.logs.BrokerLog;
 import io.ackrecovery.pulsar.logs.LoadRequest;
@@ -355,7 +356,13 @@ final class BufferLoadRequest implements LoadRequest {
                             Positions.fromManagedLedger(from.after()),
                             abandoned,
                             recovery.losses().current()))
-                    .thenCompose(opened -> BufferProvider.approvals(topic).confirmed(opened, parts.metaStore()))
+                    .thenCompose(opened -> BufferProvider.approvals(topic)
+                            .confirmed(
+                                    opened,
+                                    new StoredMetadata(
+                                            parts.metaStore(),
+                                            parts.client(),
+                                            parts.managedLedger().getConfig())))
                     .thenApply(opened -> recovery.losses().recordingGaps(opened, transactions::gaps));
         }
 

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the approval of a whole ledger passes over. Releases up to 1.1.0 stored one for any lost or unavailable part of a
  * ledger, and went on with the next ledger. Operators have since ended transactions without the records in between, so
- * those stay skipped even if they have a copy.
+ * those stay skipped even if they have a copy. A topic reads them: it has those ends among its own entries, and would
+ * deliver aborted messages that it has neither read nor hidden.
  */
 public final class LedgerSkip {
 
@@ -29,6 +30,7 @@ public final class LedgerSkip {
     public static Optional<LogGap> beyond(
             @Nullable LogGap failed, LogException failure, PendingAckLog log, ApprovedGaps approved) {
         return Optional.ofNullable(failed)
+                .filter(gap -> !log.skipsOnlyUnreadable())
                 .filter(gap -> approved.ledgers().contains(gap.first().ledgerId()) && concernsLedger(failure))
                 .filter(gap -> gap.isWithinLedger() || failure instanceof EntryLost)
                 .map(gap -> log.restOfLedger(gap.first()));
