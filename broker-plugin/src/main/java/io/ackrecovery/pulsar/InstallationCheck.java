@@ -160,9 +160,15 @@ final class InstallationCheck {
                     out,
                     "ok",
                     "Pulsar " + PulsarVersion.getVersion() + " has all members for the " + provider.recovery());
-            if (!provider.isActive(conf)) {
-                print(out, "warning", "No supervised " + provider.recovery() + " with brokerEntryPayloadProcessors");
-            }
+            provider.obstacle(conf)
+                    .ifPresent(setting -> print(
+                            out,
+                            "warning",
+                            "No supervised " + provider.recovery() + " with " + setting
+                                    + (setting.equals(Provider.KAFKA)
+                                            ? ", except for topics with stored skips or losses"
+                                            : "")
+                                    + "; repair refuses to run"));
             Compatibility.ofBroker()
                     .unsupportedParts(provider.recovery())
                     .forEach(part -> print(out, "warning", "No " + part));

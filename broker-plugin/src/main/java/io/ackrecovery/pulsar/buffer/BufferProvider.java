@@ -5,14 +5,17 @@ import com.google.common.cache.CacheBuilder;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.bookkeeper.TopicApprovals;
 import io.ackrecovery.log.internal.loss.Losses;
+import io.ackrecovery.pulsar.compat.Provider;
 import io.ackrecovery.pulsar.runtime.BrokerSupervisions;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.apache.bookkeeper.mledger.ManagedLedgerFactory;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
+import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.broker.service.Topic;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
@@ -45,6 +48,7 @@ public final class BufferProvider implements TransactionBufferProvider {
             .<String, Losses>build()
             .asMap();
     private final AtomicBoolean reported = new AtomicBoolean();
+    private final AtomicBoolean reportedKafka = new AtomicBoolean();
     private final AtomicBoolean requiresApprovals = new AtomicBoolean();
 
     /** @param stock Pulsar's default provider, used for topics whose messages we cannot read */
@@ -61,24 +65,27 @@ public final class BufferProvider implements TransactionBufferProvider {
             return stock.newTransactionBuffer(topic);
         }
         requireApprovals(persistent);
-        boolean segments = persistent
-                .getBrokerService()
-                .getPulsar()
-                .getConfiguration()
-                .isTransactionBufferSegmentedSnapshotEnabled();
+        PulsarService broker = persistent.getBrokerService().getPulsar();
+        boolean segments = broker.getConfiguration().isTransactionBufferSegmentedSnapshotEnabled();
         Supplier<AbortedTxnProcessor> processors = () -> segments
                 ? new SnapshotSegmentAbortedTxnProcessorImpl(persistent)
                 : new SingleSnapshotAbortedTxnProcessorImpl(persistent);
-        BufferRecovery recovery = new BufferRecovery(
-                persistent,
-                new BufferSnapshot(persistent, processors, snapshots, losses),
-                new TopicLosses(persistent, recentLosses),
-                reloads);
+        BufferSnapshot snapshot = new BufferSnapshot(persistent, processors, snapshots, losses);
+        BufferRecovery recovery =
+                new BufferRecovery(persistent, snapshot, new TopicLosses(persistent, recentLosses), reloads);
+        boolean hasKafka = Provider.hasKafka(broker.getConfiguration());
+        if (hasKafka && !reportedKafka.getAndSet(true)) {
+            LOG.warn(
+                    "The recovery of transaction buffers is not supervised: with {}, Pulsar recovers the topics that have no stored skips or losses",
+                    Provider.KAFKA);
+        }
         SupervisedTransactionBuffer buffer = new GuardedBuffer(
                 persistent,
                 recovery,
+                hasKafka ? new RecoveryChoice(persistent, recovery, snapshot.processor()) : recovery,
                 segments ? SnapshotType.Segment : SnapshotType.Single,
-                BrokerSupervisions.guards(persistent.getBrokerService().getPulsar()));
+                // The guards take an id for one transaction.
+                hasKafka ? Set.of() : BrokerSupervisions.guards(broker));
         recovery.attach(buffer);
         return buffer;
     }

@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
+import org.apache.pulsar.broker.transaction.buffer.AbortedTxnProcessor;
 import org.apache.pulsar.broker.transaction.buffer.AbortedTxnProcessor.SnapshotType;
 import org.apache.pulsar.broker.transaction.buffer.impl.RecentAborts;
 import org.apache.pulsar.broker.transaction.buffer.impl.SupervisedTransactionBuffer;
@@ -29,8 +30,14 @@ final class GuardedBuffer extends SupervisedTransactionBuffer implements Skipped
     private final Leftovers leftovers;
     private final TopicLosses losses;
 
-    GuardedBuffer(PersistentTopic topic, BufferRecovery recovery, SnapshotType type, Set<Guard> guards) {
-        super(topic, recovery, type);
+    /** @param processor {@code recovery}, or a {@link RecoveryChoice} */
+    GuardedBuffer(
+            PersistentTopic topic,
+            BufferRecovery recovery,
+            AbortedTxnProcessor processor,
+            SnapshotType type,
+            Set<Guard> guards) {
+        super(topic, processor, type);
         losses = recovery.losses();
         snapshotSkipped = recovery.snapshotSkipped;
         leftovers = new Leftovers(topic, this);

@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.compat;
 
+import java.util.Optional;
 import org.apache.pulsar.broker.ServiceConfiguration;
 
 /** The three settings of broker.conf through which the plug-in enters a broker. */
@@ -13,6 +14,8 @@ public enum Provider {
             "transactionMetadataStoreProviderClassName",
             "ActorTransactionMetadataStoreProvider"),
     BUFFERS(Feature.BUFFER_RECOVERY, "transactionBufferProviderClassName", "ActorTransactionBufferProvider");
+
+    public static final String KAFKA = "kafka in messagingProtocols";
 
     private final Feature recovery;
     private final String key;
@@ -48,9 +51,26 @@ public enum Provider {
         return ownClass.equals(configuredClass(conf));
     }
 
-    /** Payload processors store messages in a form that only Pulsar's own recovery of buffers can read. */
+    /** With a Kafka protocol handler, {@link #BUFFERS} still recovers the topics that have stored skips or losses. */
     public boolean isActive(ServiceConfiguration conf) {
-        return isOurs(conf)
-                && (this != BUFFERS || conf.getBrokerEntryPayloadProcessors().isEmpty());
+        return isOurs(conf) && obstacle(conf).isEmpty();
+    }
+
+    /**
+     * The setting because of which this provider leaves the recovery to Pulsar. Payload processors store messages in a
+     * form that only Pulsar can read.
+     */
+    public Optional<String> obstacle(ServiceConfiguration conf) {
+        if (this != BUFFERS || !isOurs(conf)) {
+            return Optional.empty();
+        }
+        if (!conf.getBrokerEntryPayloadProcessors().isEmpty()) {
+            return Optional.of("brokerEntryPayloadProcessors");
+        }
+        return hasKafka(conf) ? Optional.of(KAFKA) : Optional.empty();
+    }
+
+    public static boolean hasKafka(ServiceConfiguration conf) {
+        return conf.getMessagingProtocols().contains("kafka");
     }
 }

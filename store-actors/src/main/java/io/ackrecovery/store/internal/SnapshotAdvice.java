@@ -10,8 +10,8 @@ import java.util.List;
 /** The part of {@link Advice} about snapshot topics. For lost disks, {@link BookieAdvice} applies instead. */
 public final class SnapshotAdvice {
     /** Unless this condition holds, a broker ignores the property that marks a topic as having transactions. */
-    private static final String PRECONDITION = "every broker has the plug-in's transaction buffer, none has logged"
-            + " \"Ack Recovery is not active\", and none sets brokerEntryPayloadProcessors";
+    private static final String PRECONDITION = "every broker has the plug-in's transaction buffer,"
+            + " and none has brokerEntryPayloadProcessors or a Kafka protocol handler";
 
     /**
      * What an audit has found about one snapshot topic.

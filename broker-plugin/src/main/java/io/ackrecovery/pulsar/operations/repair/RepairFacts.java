@@ -65,7 +65,10 @@ record RepairFacts(
         return new RepairFacts(
                 Stream.of(Provider.values())
                         .filter(provider -> !provider.isActive(broker.getConfiguration()))
-                        .map(Provider::key)
+                        .map(provider -> provider.key()
+                                + provider.obstacle(broker.getConfiguration())
+                                        .map(setting -> " (because of " + setting + ")")
+                                        .orElse(""))
                         .toList(),
                 isRepairing,
                 used.stream()

@@ -61,7 +61,7 @@ class DamagedSnapshotsTest {
     @Test
     void bothStepsNameTheBrokersThatIgnoreTheMark() {
         for (LogReport log : List.of(SAFE, affected(Part.LAST_LEDGER, true, false))) {
-            assertThat(remedy(log)).contains("Ack Recovery is not active", "brokerEntryPayloadProcessors");
+            assertThat(remedy(log)).contains("brokerEntryPayloadProcessors", "Kafka");
         }
     }
 

@@ -1,0 +1,291 @@
+package io.ackrecovery.lines;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.LogLines;
+import io.ackrecovery.it.support.OperatorShell;
+import io.ackrecovery.it.support.Pause;
+import io.ackrecovery.it.support.RecoveryResource;
+import io.ackrecovery.it.support.RepairResource;
+import io.ackrecovery.it.support.RunningBroker;
+import io.ackrecovery.it.support.TransactionClient;
+import io.ackrecovery.lines.SnapshotNamespace.Fate;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.pulsar.client.api.Consumer;
+import org.apache.pulsar.client.api.Message;
+import org.apache.pulsar.client.api.transaction.Transaction;
+import org.apache.pulsar.common.api.proto.MessageMetadata;
+import org.apache.pulsar.common.naming.TopicName;
+import org.apache.pulsar.common.protocol.Commands;
+import org.apache.pulsar.common.protocol.Markers;
+import org.apache.pulsar.common.util.Codec;
+import org.apache.pulsar.metadata.api.MetadataStore;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * A broker with {@code messagingProtocols=kafka}. The test stands in for the handler: it sets that name after the start,
+ * and writes to the topic as a handler does.
+ */
+@Timeout(value = 3, unit = TimeUnit.MINUTES)
+class KafkaHandlerIT {
+
+    /** With the epoch 0, the id of all transactions of one Kafka producer. */
+    private static final long PRODUCER = 4_711;
+
+    @AutoClose
+    private static BrokerCluster cluster;
+
+    private static RunningBroker broker;
+    private static String spare;
+
+    private SnapshotNamespace namespace;
+
+    @BeforeAll
+    static void start() throws Exception {
+        cluster = new BrokerCluster(2);
+        spare = cluster.bookieIds().get(1);
+        cluster.stopBookie(1);
+        SnapshotNamespace.stopGarbageCollection(cluster);
+        startBroker();
+    }
+
+    private static void startBroker() throws Exception {
+        broker = cluster.run(BrokerCluster.OURS, conf -> {
+            SnapshotNamespace.configure(conf);
+            BrokerCluster.serveApi(conf);
+            conf.getProperties().setProperty("ackRecoveryStoreSuspectAfter", "2");
+            conf.getProperties().setProperty("ackRecoverySupervisorBackoffMax", "200ms");
+        });
+        useKafka(true);
+    }
+
+    /** A broker remembers the snapshots that it has read. */
+    private static void restart() throws Exception {
+        broker.close();
+        startBroker();
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        broker.close();
+    }
+
+    @BeforeEach
+    void createNamespace() throws Exception {
+        useKafka(true);
+        broker.broker().getConfiguration().setTransactionBufferSegmentedSnapshotEnabled(false);
+        namespace = SnapshotNamespace.create(broker, "public/" + UUID.randomUUID(), false);
+    }
+
+    @Test
+    void aLostSnapshotHidesNoCommittedMessageOfAKafkaProducer() throws Exception {
+        String topic = namespace.topic("orders");
+        broker.client().subscribe(topic).close();
+        Transaction first = broker.client().begin();
+        broker.client().produce(topic, first, 0, 1);
+        TransactionClient.commit(first);
+        transact(topic, SnapshotNamespace.ABORTED, false);
+        for (int value : List.of(1, 2, 3)) {
+            transact(topic, value, true);
+        }
+        SnapshotNamespace.takeSnapshot(broker, topic);
+        namespace.suffer(Fate.LOST_LAST_LEDGER);
+
+        restart();
+
+        List<Integer> delivered = delivered(topic);
+        assertThat(delivered).containsSubsequence(0, 1, 2, 3);
+        broker.withStockBuffers(() -> {
+            broker.unload(topic);
+            assertThat(delivered(topic)).startsWith(delivered.toArray(Integer[]::new));
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void pulsarRecoversAHealthyTopic(boolean segments) throws Exception {
+        broker.broker().getConfiguration().setTransactionBufferSegmentedSnapshotEnabled(segments);
+        try (LogLines lines = new LogLines()) {
+            String topic = namespace.write("orders");
+            Transaction open = broker.client().begin();
+            broker.client().produce(topic, open, SnapshotNamespace.ABORTED, 1);
+
+            broker.unload(topic);
+            TransactionClient.abort(open);
+
+            assertThat(delivered(topic)).isEqualTo(SnapshotNamespace.COMMITTED);
+            assertThat(broker.loaded(topic).getManagedLedger().getProperties()).isEmpty();
+            assertThat(lines.all()).noneMatch(line -> line.contains(managedLedger(topic) + "__transaction_buffer"));
+            assertThat(new DiagnosisResource(broker).get("?topic=" + topic).findValuesAsText("cause"))
+                    .containsOnly("no_consumer", "bookies_down");
+        }
+    }
+
+    @Test
+    void aTopicWithADiscardedSnapshotWaitsUntilThatIsKnown() throws Exception {
+        String topic = namespace.write("orders");
+        broker.unload(topic);
+        broker.broker().getAdminClient().topics().delete(namespace.topic("__transaction_buffer_snapshot"), true);
+        storeLosses(topic, "unreadable");
+        restart();
+
+        try (LogLines lines = new LogLines()) {
+            CompletableFuture<Void> ready =
+                    SnapshotNamespace.load(broker, topic).getTransactionBuffer().checkIfTBRecoverCompletely();
+            Pause.until(() -> ready.isDone()
+                    || lines.all().stream()
+                                    .filter(line -> line.contains("/ack-recovery/losses/"))
+                                    .count()
+                            > 1);
+            assertThat(ready).isNotDone();
+            new DiagnosisResource(broker).ofTopic(topic, "loading");
+
+            storeLosses(topic, "1\nsnapshot-discarded");
+
+            assertThat(ready).succeedsWithin(Pause.TIMEOUT);
+        }
+        assertThat(delivered(topic)).isEqualTo(SnapshotNamespace.COMMITTED);
+    }
+
+    @Test
+    void aTopicKeepsItsSkipUntilThatIsTrimmed() throws Exception {
+        useKafka(false);
+        String topic = namespace.topic("orders");
+        broker.client().subscribe(topic).close();
+        Transaction aborted = broker.client().begin();
+        broker.client().produce(topic, aborted, SnapshotNamespace.ABORTED, 1);
+        TransactionClient.abort(aborted);
+        broker.client().produce(topic, SnapshotNamespace.COMMITTED.size());
+        long ledger = broker.ledgersOf(topic).get(0);
+        broker.unload(topic);
+        broker.tap().failReads(ledger, Integer.MAX_VALUE);
+        SnapshotNamespace.load(broker, topic);
+        new RecoveryResource(broker, managedLedger(topic) + "__transaction_buffer").skipAll();
+
+        useKafka(true);
+        broker.unload(topic);
+        assertThat(isSupervised(topic)).isTrue();
+        SnapshotNamespace.takeSnapshot(broker, topic);
+        broker.tap().failReads(ledger, 0);
+        broker.unload(topic);
+        assertThat(delivered(topic)).isEqualTo(SnapshotNamespace.COMMITTED);
+
+        broker.broker().getAdminClient().topics().skipAllMessages(topic, TransactionClient.SUBSCRIPTION);
+        Pause.until(() -> {
+            broker.loaded(topic).getManagedLedger().trimConsumedLedgersInBackground(new CompletableFuture<>());
+            return !broker.ledgersOf(topic).contains(ledger);
+        });
+        broker.unload(topic);
+        assertThat(isSupervised(topic)).isFalse();
+    }
+
+    /** The steps of the manual. */
+    @Test
+    void anOperatorSkipsALedgerAtWhichPulsarsReplayHangs(@TempDir Path folder) throws Exception {
+        String topic = namespace.write("orders");
+        long lost = broker.ledgersOf(topic).get(4);
+        OperatorShell shell = new OperatorShell(folder, broker.broker().getWebServiceAddress());
+        broker.unload(topic);
+        broker.broker().getBookKeeperClient().deleteLedger(lost);
+        SnapshotNamespace.load(broker, topic);
+        new DiagnosisResource(broker).ofTopic(topic, "loading");
+
+        shell.paste("pulsar-admin topics update-properties --property 'ack-recovery.approved-gaps=1 " + lost + "' "
+                + topic);
+        shell.paste("pulsar-admin topics unload " + topic);
+        SnapshotNamespace.load(broker, topic);
+        new RecoveryResource(broker, managedLedger(topic) + "__transaction_buffer").skipAll();
+
+        broker.unload(topic);
+        assertThat(isSupervised(topic)).isTrue();
+        try (Consumer<Integer> consumer = broker.client().subscribe(topic)) {
+            assertThat(TransactionClient.receive(consumer, 25))
+                    .map(Message::getValue)
+                    .isEqualTo(SnapshotNamespace.COMMITTED.subList(0, 25));
+        }
+    }
+
+    @Test
+    void aRepairIsRefused() throws Exception {
+        assertThat(new RepairResource(broker, spare, namespace.name()).refusal())
+                .contains("transactionBufferProviderClassName", "kafka in messagingProtocols");
+    }
+
+    /** Loads the topic. */
+    private static boolean isSupervised(String topic) throws Exception {
+        try (LogLines lines = new LogLines()) {
+            assertThat(SnapshotNamespace.load(broker, topic)
+                            .getTransactionBuffer()
+                            .checkIfTBRecoverCompletely())
+                    .succeedsWithin(Pause.TIMEOUT);
+            return lines.all().stream()
+                    .anyMatch(line -> line.startsWith("Recovery")
+                            && line.contains(managedLedger(topic) + "__transaction_buffer"));
+        }
+    }
+
+    private static void useKafka(boolean isUsed) {
+        broker.broker().getConfiguration().setMessagingProtocols(isUsed ? Set.of("kafka") : Set.of());
+    }
+
+    private static void transact(String topic, int value, boolean commit) throws Exception {
+        MessageMetadata metadata = new MessageMetadata()
+                .setProducerName("kafka")
+                .setSequenceId(value)
+                .setPublishTime(1)
+                .setUncompressedSize(Integer.BYTES)
+                .setTxnidMostBits(PRODUCER)
+                .setTxnidLeastBits(0);
+        publish(
+                topic,
+                Commands.serializeMetadataAndPayload(Commands.ChecksumType.Crc32c, metadata, Unpooled.copyInt(value)));
+        publish(
+                topic,
+                commit
+                        ? Markers.newTxnCommitMarker(value, PRODUCER, 0)
+                        : Markers.newTxnAbortMarker(value, PRODUCER, 0));
+    }
+
+    private static void publish(String topic, ByteBuf entry) throws Exception {
+        CompletableFuture<Optional<Exception>> stored = new CompletableFuture<>();
+        broker.loaded(topic)
+                .publishMessage(entry, (failure, ledger, id) -> stored.complete(Optional.ofNullable(failure)));
+        assertThat(stored.get()).isEmpty();
+        entry.release();
+    }
+
+    private static void storeLosses(String topic, String text) throws Exception {
+        MetadataStore store = broker.broker().getLocalMetadataStore();
+        store.put("/ack-recovery/losses", new byte[0], Optional.empty()).get();
+        store.put("/ack-recovery/losses/" + Codec.encode(managedLedger(topic)), text.getBytes(UTF_8), Optional.empty())
+                .get();
+    }
+
+    private static List<Integer> delivered(String topic) throws Exception {
+        try (Consumer<Integer> consumer = broker.client().subscribe(topic)) {
+            return broker.client().deliveredBeforeNext(consumer);
+        }
+    }
+
+    private static String managedLedger(String topic) {
+        return TopicName.get(topic).getPersistenceNamingEncoding();
+    }
+}
