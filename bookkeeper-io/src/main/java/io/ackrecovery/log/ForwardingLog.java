@@ -119,6 +119,11 @@ public abstract class ForwardingLog implements PendingAckLog, Budgeted {
     }
 
     @Override
+    public List<Long> missingLedgers() {
+        return log.missingLedgers();
+    }
+
+    @Override
     public ApprovedGaps approved() {
         return log.approved();
     }

@@ -169,6 +169,14 @@ public interface PendingAckLog {
         return List.of();
     }
 
+    /**
+     * The ids of ledgers that were missing while they were the log's last, in order. Reads leave them out without a
+     * failure, because such a ledger may never have been used. Makes no remote call.
+     */
+    default List<Long> missingLedgers() {
+        return List.of();
+    }
+
     /** The gaps that replays of this log may skip, without those that are already trimmed. Makes no remote call. */
     default ApprovedGaps approved() {
         return ApprovedGaps.NONE;

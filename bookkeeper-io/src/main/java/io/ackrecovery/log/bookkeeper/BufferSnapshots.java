@@ -1,20 +1,23 @@
 package io.ackrecovery.log.bookkeeper;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.stream.Collectors.toCollection;
 
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogLoss;
-import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.bookkeeper.SnapshotDamage.Part;
 import io.ackrecovery.log.bookkeeper.SnapshotDecoder.Snapshot;
 import io.ackrecovery.log.bookkeeper.SnapshotTopics.Content;
 import io.ackrecovery.log.bookkeeper.SnapshotTopics.Partitioning;
+import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Listing;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
@@ -50,15 +53,6 @@ public final class BufferSnapshots {
         this.stored = stored;
         this.format = format;
         this.partitioning = partitioning;
-    }
-
-    /**
-     * The position after which a broker replays the topic; {@link LogPosition#EARLIEST} if there is no readable snapshot.
-     *
-     * @param topic the name of its managed ledger
-     */
-    CompletableFuture<LogPosition> replayedAfter(String topic) {
-        return of(topic).thenApply(snapshot -> snapshot.position().orElse(LogPosition.EARLIEST));
     }
 
     /** Whether the topic has, or had, transactions. True for every topic whose snapshot may be lost. */
@@ -117,13 +111,22 @@ public final class BufferSnapshots {
                 contents.stream().flatMap(content -> content.damage().stream()).toList();
         Optional<Snapshot> latest =
                 source(topic, contents).map(content -> content.snapshots().get(topic));
+        NavigableSet<Long> listed = listing.ledgers().stream().map(Ledger::id).collect(toCollection(TreeSet::new));
+        List<Long> lost = latest.map(snapshot ->
+                        MissingLedgers.ofSnapshot(snapshot.position(), snapshot.markerLedgers().stream(), listed))
+                .orElse(List.of());
+        boolean hasLostMarkers = latest.stream()
+                .flatMap(snapshot -> snapshot.markerLedgers().stream())
+                .anyMatch(lost::contains);
         return latest.map(snapshot -> checkSegments(topic, listing, snapshot))
                 .orElse(completedFuture(Optional.empty()))
                 .thenApply(segment -> new TopicSnapshot(
                         latest.filter(snapshot -> segment.isEmpty()).map(Snapshot::position),
                         listing.properties().containsKey(HAD_TRANSACTIONS),
                         listing.isTerminated(),
-                        Stream.concat(damage.stream(), segment.stream()).toList()));
+                        Stream.concat(damage.stream(), segment.stream()).toList(),
+                        lost,
+                        hasLostMarkers));
     }
 
     /** The system topic with the snapshot that a broker uses. */

@@ -9,6 +9,7 @@ import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -35,30 +36,31 @@ record LastLedgerCheck(
 
     /**
      * Fails with {@link io.ackrecovery.log.LedgerLost} if the last ledger is missing and may contain entries that are
-     * still needed.
+     * still needed. Returns its id if it is missing, and cannot be told from an unused one.
      */
-    CompletableFuture<Void> check(String log, Set<Long> abandoned) {
+    CompletableFuture<Optional<Long>> check(String log, Set<Long> abandoned) {
         return stored.listing(log).thenCompose(listing -> {
             List<Ledger> ledgers = listing.ledgers();
             Ledger last = ledgers.isEmpty() ? null : ledgers.get(ledgers.size() - 1);
             return last == null
                             || abandoned.contains(last.id())
                             || last.offloaded().isPresent()
-                    ? CompletableFuture.completedFuture(null)
+                    ? CompletableFuture.completedFuture(Optional.empty())
                     : checkExists(log, last);
         });
     }
 
-    private CompletableFuture<Void> checkExists(String log, Ledger ledger) {
+    private CompletableFuture<Optional<Long>> checkExists(String log, Ledger ledger) {
         CompletableFuture<LedgerMetadata> found;
         try {
             found = stored.client().getLedgerMetadata(ledger.id());
         } catch (NullPointerException | UnsupportedOperationException unsupported) {
             // A mock of BookKeeper, as in Pulsar's own tests: skip the check.
-            return CompletableFuture.completedFuture(null);
+            return CompletableFuture.completedFuture(Optional.empty());
         }
         return found.thenCompose(
                         metadata -> checkPassword(log, ledger, metadata).thenCompose(right -> ifExists.apply(metadata)))
+                .thenApply(exists -> Optional.<Long>empty())
                 .exceptionallyCompose(failure -> FailureClassifier.kindOf(failure) == FailureKind.LEDGER_LOST
                         ? checkNotNeeded(log, ledger, failure)
                         : CompletableFuture.failedFuture(failure));
@@ -75,17 +77,22 @@ record LastLedgerCheck(
                         null));
     }
 
-    private CompletableFuture<Void> checkNotNeeded(String log, Ledger ledger, Throwable cause) {
+    private CompletableFuture<Optional<Long>> checkNotNeeded(String log, Ledger ledger, Throwable cause) {
         return stored.storedMarkDelete(log, LogKind.of(log).cursor()).thenCompose(markDelete -> {
-            boolean isCounted = ledger.entries() > 0;
-            if (isCounted && !LedgerChain.hasEntriesAfter(ledger, markDelete)) {
-                return CompletableFuture.completedFuture(null);
+            if (isPassed(ledger, markDelete)) {
+                return CompletableFuture.completedFuture(Optional.empty());
             }
+            boolean isCounted = ledger.entries() > 0;
             Exception lost = ledgerLost(log, ledger, markDelete, cause);
             return isCounted || knownLost.contains(ledger.id()) || !new LogPosition(ledger.id(), 0).isAfter(markDelete)
                     ? CompletableFuture.failedFuture(lost)
-                    : checkUnused(log, ledger, lost);
+                    : checkUnused(log, ledger, lost).thenApply(unproven -> Optional.of(ledger.id()));
         });
+    }
+
+    /** Whether the ledger's entries were counted, and none of them is needed. */
+    static boolean isPassed(Ledger ledger, LogPosition markDelete) {
+        return ledger.entries() > 0 && !LedgerChain.hasEntriesAfter(ledger, markDelete);
     }
 
     /**
@@ -114,7 +121,8 @@ record LastLedgerCheck(
                         lost.getCause()));
             }
             LOG.warn(
-                    "Ignoring unused last ledger, which has no metadata and no entries on any bookie: log={} ledger={}",
+                    "Last ledger is missing, and no bookie has entries of it. It was never used, or its records are lost:"
+                            + " log={} ledger={}",
                     log,
                     ledger.id());
             return CompletableFuture.completedFuture(null);

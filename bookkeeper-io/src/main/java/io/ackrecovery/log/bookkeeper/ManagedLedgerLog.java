@@ -33,6 +33,7 @@ public final class ManagedLedgerLog extends BookKeeperLog {
     private final boolean owning;
     private final UnaryOperator<LogPosition> skipDeleted;
     private final Consumer<LogPosition> beforeTrim;
+    private final List<Long> missing;
 
     private ManagedLedgerLog(
             LogParts parts,
@@ -56,6 +57,8 @@ public final class ManagedLedgerLog extends BookKeeperLog {
             case IGNORED -> UnaryOperator.identity();
         };
         this.beforeTrim = beforeTrim;
+        this.missing = MissingLedgers.inReplay(
+                MissingLedgers.remembered(parts.metaStore(), name()), LogPosition.EARLIEST, abandoned, losses);
     }
 
     /**
@@ -110,6 +113,7 @@ public final class ManagedLedgerLog extends BookKeeperLog {
         this.owning = false;
         this.skipDeleted = UnaryOperator.identity();
         this.beforeTrim = upTo -> {};
+        this.missing = List.of();
     }
 
     /**
@@ -196,7 +200,17 @@ public final class ManagedLedgerLog extends BookKeeperLog {
     @Override
     public CompletionStage<Void> confirmOwned() {
         releaseOffloaded();
-        return whileOpen("confirm its ownership", topicStart == null ? parts::confirmOwned : parts::confirmOpen);
+        return whileOpen("confirm its ownership", topicStart == null ? this::confirmReplayed : parts::confirmOpen);
+    }
+
+    /** A replay asks for the owner after it has reported the missing ledgers. */
+    private CompletableFuture<Void> confirmReplayed() {
+        return parts.confirmOwned().thenRun(() -> MissingLedgers.forget(parts.metaStore(), name()));
+    }
+
+    @Override
+    public List<Long> missingLedgers() {
+        return missing;
     }
 
     @Override

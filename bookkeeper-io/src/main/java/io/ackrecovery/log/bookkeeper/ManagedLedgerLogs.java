@@ -184,9 +184,13 @@ public final class ManagedLedgerLogs implements PendingAckLogs {
                 .thenCompose(config -> new LastLedgerCheck(
                                 new StoredMetadata(factory.getMetaStore(), client, config), knownLost, noted)
                         .check(name, abandoned)
-                        .thenCompose(ok -> mayOpen.getAsBoolean()
-                                ? openManagedLedger(name, config, last.get())
-                                : CompletableFuture.failedFuture(superseded(name))))
+                        .thenCompose(missing -> {
+                            if (!mayOpen.getAsBoolean()) {
+                                return CompletableFuture.failedFuture(superseded(name));
+                            }
+                            missing.ifPresent(ledger -> MissingLedgers.remember(factory.getMetaStore(), name, ledger));
+                            return openManagedLedger(name, config, last.get());
+                        }))
                 .thenCompose(managedLedger -> openCursor(managedLedger, convert))
                 .exceptionallyCompose(failure -> checkBadVersion(name, failure));
         return Stages.classified(opened, FailureContext.of(name, "open"));

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.impl.MetaStore;
@@ -80,12 +81,7 @@ public final class ReadOnlyLogs implements PendingAckLogs {
         Set<Long> ledgersToSkip = Set.copyOf(abandoned);
         CompletableFuture<PendingAckLog> opened = LogKind.of(name) == LogKind.TRANSACTION_BUFFER
                 ? openTopic(LogKind.topicOf(name), ledgersToSkip)
-                : open(
-                        name,
-                        opener,
-                        new LastLedgerCheck(stored).check(name, ledgersToSkip),
-                        () -> stored.cursor(name, LogKind.of(name).cursor()),
-                        ledgersToSkip);
+                : openAfter(name, () -> stored.cursor(name, LogKind.of(name).cursor()), ledgersToSkip);
         return Stages.classified(opened, FailureContext.of(name, "open"));
     }
 
@@ -96,7 +92,7 @@ public final class ReadOnlyLogs implements PendingAckLogs {
                         LogKind.managedLedgerOf(name),
                         LogKind.of(name) == LogKind.TRANSACTION_BUFFER ? messages : opener,
                         CompletableFuture.completedFuture(null),
-                        () -> CompletableFuture.completedFuture(StoredCursor.NONE),
+                        () -> CompletableFuture.completedFuture(new Start(StoredCursor.NONE, List.of())),
                         Set.of()),
                 FailureContext.of(name, "open"));
     }
@@ -104,38 +100,71 @@ public final class ReadOnlyLogs implements PendingAckLogs {
     /** Fails with the exceptions of the libraries. */
     CompletableFuture<PendingAckLog> openAfter(
             String name, Supplier<CompletableFuture<StoredCursor>> cursor, Set<Long> abandoned) {
-        return open(name, opener, new LastLedgerCheck(stored).check(name, abandoned), cursor, abandoned);
+        return open(
+                name,
+                opener,
+                new LastLedgerCheck(stored).check(name, abandoned),
+                () -> cursor.get().thenApply(found -> new Start(found, List.of())),
+                abandoned);
     }
 
-    /** A broker does not notice that the last ledger of a topic is missing, so there is no check. */
+    /** A broker loads a topic whose last ledger is missing, so there is no check. */
     private CompletableFuture<PendingAckLog> openTopic(String topic, Set<Long> abandoned) {
         return open(
                 topic,
                 messages,
                 CompletableFuture.completedFuture(null),
-                () -> snapshots.replayedAfter(topic).thenApply(StoredCursor::at),
+                () -> snapshots
+                        .of(topic)
+                        .thenApply(snapshot ->
+                                new Start(StoredCursor.at(snapshot.replayedAfter()), snapshot.lostLedgers())),
                 abandoned);
     }
+
+    /** @param lostLedgers see {@link TopicSnapshot#lostLedgers} */
+    private record Start(StoredCursor cursor, List<Long> lostLedgers) {}
 
     private CompletableFuture<PendingAckLog> open(
             String name,
             LedgerOpener reader,
-            CompletableFuture<Void> checked,
-            Supplier<CompletableFuture<StoredCursor>> cursor,
+            CompletableFuture<?> checked,
+            Supplier<CompletableFuture<Start>> start,
             Set<Long> abandoned) {
-        CompletableFuture<StoredCursor> first = cursor.get();
+        CompletableFuture<Start> first = start.get();
         return checked.thenCompose(ok -> stored.listing(name))
                 .thenCompose(listing -> withLastLedgerCounted(listing.ledgers())
-                        .thenCompose(ledgers -> first.thenCombine(
-                                losses.apply(name),
-                                (found, givenUp) -> new ReadOnlyLog(
-                                        reader,
-                                        chain(name, ledgers),
-                                        cursor,
-                                        found,
-                                        abandoned,
-                                        givenUp,
-                                        StoredApprovals.read(name, listing.properties(), found.markDelete())))));
+                        .thenCompose(ledgers -> first.thenCompose(found -> {
+                            LogPosition markDelete = found.cursor().markDelete();
+                            return missing(name, listing.ledgers(), ledgers, found)
+                                    .thenCombine(
+                                            losses.apply(name),
+                                            (missing, givenUp) -> new ReadOnlyLog(
+                                                    reader,
+                                                    chain(name, ledgers),
+                                                    () -> start.get().thenApply(Start::cursor),
+                                                    found.cursor(),
+                                                    abandoned,
+                                                    givenUp,
+                                                    StoredApprovals.read(name, listing.properties(), markDelete),
+                                                    MissingLedgers.inReplay(missing, markDelete, abandoned, givenUp)));
+                        })));
+    }
+
+    /** Reads the list again if its last ledger was not found: the owner may have removed and deleted it meanwhile. */
+    private CompletableFuture<List<Long>> missing(String name, List<Ledger> listed, List<Ledger> found, Start start) {
+        if (found.size() == listed.size()) {
+            return CompletableFuture.completedFuture(start.lostLedgers());
+        }
+        long last = listed.get(listed.size() - 1).id();
+        return stored.ledgers(name)
+                .thenApply(now -> Stream.concat(
+                                start.lostLedgers().stream(),
+                                now.stream()
+                                        .filter(ledger -> ledger.id() == last
+                                                && !LastLedgerCheck.isPassed(
+                                                        ledger, start.cursor().markDelete()))
+                                        .map(Ledger::id))
+                        .toList());
     }
 
     /** The entries that a replay would read. */
@@ -170,12 +199,13 @@ public final class ReadOnlyLogs implements PendingAckLogs {
                         StoredCursor.NONE,
                         Set.of(),
                         Losses.NONE,
-                        ApprovedGaps.NONE));
+                        ApprovedGaps.NONE,
+                        List.of()));
     }
 
     /**
      * Determines the number of entries in the last ledger. Omits that ledger if it is missing, as an owner would:
-     * {@link LastLedgerCheck} has found that it is not needed or was abandoned.
+     * {@link LastLedgerCheck} has found no proof that it is needed, or it was abandoned.
      */
     private CompletableFuture<List<Ledger>> withLastLedgerCounted(List<Ledger> ledgers) {
         if (ledgers.isEmpty() || ledgers.get(ledgers.size() - 1).offloaded().isPresent()) {
@@ -206,6 +236,7 @@ public final class ReadOnlyLogs implements PendingAckLogs {
         private final Supplier<CompletableFuture<StoredCursor>> current;
         private final StoredCursor cursor;
         private final ApprovedGaps approved;
+        private final List<Long> missing;
 
         /** @param current reads the cursor again */
         ReadOnlyLog(
@@ -215,11 +246,18 @@ public final class ReadOnlyLogs implements PendingAckLogs {
                 StoredCursor cursor,
                 Set<Long> abandoned,
                 Losses givenUp,
-                ApprovedGaps approved) {
+                ApprovedGaps approved,
+                List<Long> missing) {
             super(reader, chain, cursor.markDelete(), abandoned, givenUp);
             this.current = current;
             this.cursor = cursor;
             this.approved = approved;
+            this.missing = missing;
+        }
+
+        @Override
+        public List<Long> missingLedgers() {
+            return missing;
         }
 
         @Override

@@ -4,8 +4,10 @@ import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.TopicNames;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.pulsar.common.api.proto.MessageMetadata;
 import org.apache.pulsar.common.protocol.Commands;
 
@@ -17,15 +19,11 @@ import org.apache.pulsar.common.protocol.Commands;
  */
 record SnapshotDecoder(boolean indexes, Map<String, Snapshot> snapshots) {
 
-    record Snapshot(LogPosition position, List<Segment> segments) {}
+    /** @param markerLedgers the ledgers of the topic with the abort markers whose positions the snapshot has */
+    record Snapshot(LogPosition position, List<Segment> segments, Set<Long> markerLedgers) {}
 
     /** @param abortLedger the ledger of the topic with the segment's last abort */
     record Segment(LogPosition entry, long abortLedger) {}
-
-    /** Ledger, entry and the two parts of the transaction id. */
-    private static final int NUMBERS_PER_ABORT = 4;
-
-    private static final int NUMBERS_PER_TRANSACTION_ID = 2;
 
     /** An entry of a compacted ledger: the length of the message's id, this id, the length of the message and the message. */
     void addCompacted(ByteBuf entry) {
@@ -49,12 +47,24 @@ record SnapshotDecoder(boolean indexes, Map<String, Snapshot> snapshots) {
 
     /** The fields are in alphabetical order. Those after the position are not needed. */
     private Snapshot decode(ByteBuf snapshot) {
-        List<Segment> segments = indexes ? segments(snapshot) : List.of();
+        List<Segment> segments = new ArrayList<>();
+        Set<Long> markerLedgers = new HashSet<>();
         if (indexes) {
+            forEach(snapshot, () -> {
+                long abortLedger = position(snapshot).ledgerId();
+                markerLedgers.add(abortLedger);
+                segments.add(new Segment(position(snapshot), abortLedger));
+                number(snapshot); // The sequence id.
+            });
             number(snapshot); // The snapshot is optional, but always present.
+            forEach(snapshot, () -> skipTransactionId(snapshot));
+        } else {
+            forEach(snapshot, () -> {
+                markerLedgers.add(position(snapshot).ledgerId());
+                skipTransactionId(snapshot);
+            });
         }
-        skipList(snapshot, indexes ? NUMBERS_PER_TRANSACTION_ID : NUMBERS_PER_ABORT);
-        return new Snapshot(position(snapshot), segments);
+        return new Snapshot(position(snapshot), List.copyOf(segments), Set.copyOf(markerLedgers));
     }
 
     private static LogPosition position(ByteBuf in) {
@@ -62,32 +72,20 @@ record SnapshotDecoder(boolean indexes, Map<String, Snapshot> snapshots) {
         return new LogPosition(number(in), entry);
     }
 
-    private static List<Segment> segments(ByteBuf in) {
-        List<Segment> segments = new ArrayList<>();
+    private static void skipTransactionId(ByteBuf in) {
+        number(in);
+        number(in);
+    }
+
+    /** Reads an optional list. It is stored in blocks; the last has no records. */
+    private static void forEach(ByteBuf in, Runnable readRecord) {
         boolean present = number(in) != 0;
         for (long records = present ? number(in) : 0; records != 0; records = number(in)) {
             if (records < 0) {
                 number(in); // The size of the block.
             }
             for (long i = 0; i < Math.abs(records); i++) {
-                long abortLedger = position(in).ledgerId();
-                segments.add(new Segment(position(in), abortLedger));
-                number(in); // The sequence id.
-            }
-        }
-        return segments;
-    }
-
-    /** Skips an optional list of records that consist of numbers only. It is stored in blocks; the last has no records. */
-    private static void skipList(ByteBuf in, int numbersPerRecord) {
-        boolean present = number(in) != 0;
-        for (long records = present ? number(in) : 0; records != 0; records = number(in)) {
-            if (records < 0) {
-                in.skipBytes((int) number(in));
-            } else {
-                for (long i = 0; i < records * numbersPerRecord; i++) {
-                    number(in);
-                }
+                readRecord.run();
             }
         }
     }

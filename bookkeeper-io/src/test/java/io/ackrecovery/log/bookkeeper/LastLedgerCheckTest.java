@@ -8,6 +8,7 @@ import io.ackrecovery.log.LogPosition;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import org.apache.bookkeeper.client.api.BookKeeper;
@@ -23,7 +24,7 @@ class LastLedgerCheckTest {
     void acceptsAnExistingLastLedger() {
         logs.write("found", 2, 3);
 
-        assertThat(check(logs.client, "found")).isNull();
+        assertThat(check(logs.client, "found")).isEmpty();
     }
 
     @Test
@@ -61,10 +62,10 @@ class LastLedgerCheckTest {
         List<LogPosition> written = logs.write("gone-without-metadata", 2, 3);
         logs.client.deleteLedger(written.get(5).ledgerId());
 
-        assertThat(check(withoutMetadata(), "gone-without-metadata")).isNull();
+        assertThat(check(withoutMetadata(), "gone-without-metadata")).isEmpty();
     }
 
-    private static Void check(BookKeeper client, String log) throws CompletionException {
+    private static Optional<Long> check(BookKeeper client, String log) throws CompletionException {
         return new LastLedgerCheck(new StoredMetadata(logs.factory.getMetaStore(), client, logs.config()))
                 .check(log, Set.of())
                 .join();

@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -68,12 +70,41 @@ class LostResponseTest {
 
     @ParameterizedTest
     @EnumSource(LostResponse.class)
-    void ignoresAnUnusedLastLedger(LostResponse how) throws Exception {
+    void opensWithoutAnUnusedLastLedgerAndNamesIt(LostResponse how) throws Exception {
         String name = "tenant/ns/persistent/rollover-" + how;
         List<LogPosition> written = writeUntilARolloverResponseIsLost(name, how);
 
-        assertThat(Answers.positions(Answers.readAll(openReadOnly(name)))).isEqualTo(written);
-        assertThat(Answers.positions(Answers.readAll(logs.open(name)))).isEqualTo(written);
+        long unused = lastLedger(name);
+
+        for (PendingAckLog log : List.of(openReadOnly(name), logs.open(name))) {
+            assertThat(Answers.positions(Answers.readAll(log))).isEqualTo(written);
+            assertThat(log.missingLedgers()).containsExactly(unused);
+        }
+    }
+
+    @Test
+    void namesAMissingLastLedgerThatAFailedOpenHasDroppedUntilAReplayHasEnded() throws Exception {
+        String name = "tenant/ns/persistent/failed-open";
+        writeUntilARolloverResponseIsLost(name, LostResponse.CONNECTION);
+        long missing = lastLedger(name);
+        ManagedLedgerFactoryImpl factory = new ManagedLedgerFactoryImpl(store.proxy(), logs.client);
+        try {
+            Supplier<CompletionStage<PendingAckLog>> open =
+                    () -> new ManagedLedgerLogs(factory, logs.client, log -> logs.config(), RealLogs.READS)
+                            .open(name, Set.of());
+            store.loseResponse("/managed-ledgers/" + name, LostResponse.CONNECTION);
+            Answers.failure(open.get(), LogUnavailable.class);
+            assertThat(lastLedger(name)).isGreaterThan(missing);
+
+            PendingAckLog second = Answers.of(open.get());
+            assertThat(second.missingLedgers()).containsExactly(missing);
+            Answers.of(second.confirmOwned());
+            Answers.of(second.close());
+
+            assertThat(Answers.of(open.get()).missingLedgers()).isEmpty();
+        } finally {
+            factory.shutdown();
+        }
     }
 
     @Test

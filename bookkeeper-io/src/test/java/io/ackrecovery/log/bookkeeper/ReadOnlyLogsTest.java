@@ -189,7 +189,7 @@ class ReadOnlyLogsTest {
             logs.deleteLedger(before);
         }));
 
-        assertThat(Answers.of(snapshots.replayedAfter("t/compacting/persistent/topic")))
+        assertThat(Answers.of(snapshots.of("t/compacting/persistent/topic")).replayedAfter())
                 .isEqualTo(snapshot);
     }
 
@@ -213,7 +213,8 @@ class ReadOnlyLogsTest {
         for (SnapshotFormat format : SnapshotFormat.values()) {
             boolean spared = format == SnapshotFormat.SEGMENTED;
             assertThat(damage.sparesIndexed(format)).isEqualTo(spared);
-            assertThat(Answers.of(new BufferSnapshots(stored, format, Partitioning.UNKNOWN).replayedAfter(topic)))
+            assertThat(Answers.of(new BufferSnapshots(stored, format, Partitioning.UNKNOWN).of(topic))
+                            .replayedAfter())
                     .isEqualTo(spared ? new LogPosition(3, 4) : LogPosition.EARLIEST);
         }
         assertThat(Answers.of(topics.persists(damage))).isTrue();

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class SnapshotDecoderTest {
@@ -30,12 +31,14 @@ class SnapshotDecoderTest {
 
         decoder.add(message(snapshot));
         assertThat(snapshots)
-                .containsExactly(Map.entry(TOPIC, new Snapshot(new LogPosition(700, 123_456_789), List.of())));
+                .containsExactly(
+                        Map.entry(TOPIC, new Snapshot(new LogPosition(700, 123_456_789), List.of(), Set.of(3L, 7L))));
 
         snapshots.clear();
         decoder.addCompacted(SnapshotMessages.compacted(message(snapshot)));
         assertThat(snapshots)
-                .containsExactly(Map.entry(TOPIC, new Snapshot(new LogPosition(700, 123_456_789), List.of())));
+                .containsExactly(
+                        Map.entry(TOPIC, new Snapshot(new LogPosition(700, 123_456_789), List.of(), Set.of(3L, 7L))));
     }
 
     /** Encoded by Pulsar 4.2.4. */
@@ -44,7 +47,8 @@ class SnapshotDecoderTest {
         new SnapshotDecoder(false, snapshots)
                 .add(message("020001f80a022e70657273697374656e743a2f2f742f6e2f6f7264657273"));
 
-        assertThat(snapshots).containsExactly(Map.entry(TOPIC, new Snapshot(new LogPosition(700, -1), List.of())));
+        assertThat(snapshots)
+                .containsExactly(Map.entry(TOPIC, new Snapshot(new LogPosition(700, -1), List.of(), Set.of())));
     }
 
     /** Encoded by Pulsar 4.2.4, with one segment and one aborted transaction. */
@@ -59,12 +63,13 @@ class SnapshotDecoderTest {
                         TOPIC,
                         new Snapshot(
                                 new LogPosition(700, 123_456_789),
-                                List.of(new SnapshotDecoder.Segment(new LogPosition(4, 5), 2)))));
+                                List.of(new SnapshotDecoder.Segment(new LogPosition(4, 5), 2)),
+                                Set.of(2L))));
     }
 
     @Test
     void forgetsADeletedSnapshot() {
-        snapshots.put(TOPIC, new Snapshot(new LogPosition(1, 1), List.of()));
+        snapshots.put(TOPIC, new Snapshot(new LogPosition(1, 1), List.of(), Set.of()));
 
         new SnapshotDecoder(false, snapshots).add(message(""));
 

@@ -91,11 +91,14 @@ final class BufferRecovery implements AbortedTxnProcessor {
     }
 
     private CompletableFuture<BufferStart> withLosses(Supplier<CompletableFuture<BufferStart>> read) {
-        return losses.load()
-                .thenCompose(loaded -> read.get())
-                .thenApply(start -> start.source() == Source.NO_TRANSACTIONS && losses.isSnapshotDiscarded()
-                        ? new BufferStart(Source.MISSING_SNAPSHOT, PositionFactory.EARLIEST)
-                        : start);
+        return losses.load().thenCompose(loaded -> read.get()).thenApply(start -> {
+            if (start.source() == Source.SNAPSHOT) {
+                losses.onSnapshotRead(start.after(), snapshot.processor());
+            }
+            return start.source() == Source.NO_TRANSACTIONS && losses.isSnapshotDiscarded()
+                    ? new BufferStart(Source.MISSING_SNAPSHOT, PositionFactory.EARLIEST)
+                    : start;
+        });
     }
 
     boolean isSnapshotQueued() {

@@ -7,9 +7,12 @@ import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.FailureContext;
+import io.ackrecovery.log.bookkeeper.MissingLedgers;
+import io.ackrecovery.log.bookkeeper.Positions;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.log.internal.loss.StoredLosses;
+import io.ackrecovery.pulsar.compat.StockInternals;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,9 +21,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.ManagedLedger;
+import org.apache.bookkeeper.mledger.Position;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
+import org.apache.pulsar.broker.transaction.buffer.AbortedTxnProcessor;
 
 /** The {@link Losses} of one loaded topic. Thread-safe. */
 final class TopicLosses {
@@ -33,6 +39,9 @@ final class TopicLosses {
     private final LastMessage lastMessage;
     private volatile Losses losses = Losses.NONE;
     private volatile boolean isLoaded;
+
+    /** See {@link MissingLedgers#ofSnapshot}. */
+    private volatile List<Long> lostLedgers = List.of();
 
     /**
      * Call this in the constructor of the topic.
@@ -77,11 +86,22 @@ final class TopicLosses {
     }
 
     /**
+     * Call this before the buffer becomes ready. Pulsar drops a lost ledger only while it opens the topic, so one look
+     * is enough.
+     */
+    void onSnapshotRead(Position position, AbortedTxnProcessor processor) {
+        lostLedgers = MissingLedgers.ofSnapshot(
+                Positions.fromManagedLedger(position),
+                StockInternals.abortMarkers(processor).stream().map(Position::getLedgerId),
+                ledgers.getLedgersInfo().navigableKeySet());
+    }
+
+    /**
      * Whether a lost ledger was dropped while earlier ones remain. Pulsar forgets an abort once the ledger of its marker
      * is not listed, and would deliver the aborted messages of those earlier ledgers.
      */
     boolean hasDroppedMarkers() {
-        return losses.ends().keySet().stream()
+        return Stream.concat(lostLedgers.stream(), losses.ends().keySet().stream())
                 .anyMatch(ledger -> !ledgers.getLedgersInfo().containsKey(ledger)
                         && ledgers.getLedgersInfo().lowerKey(ledger) != null);
     }
@@ -97,6 +117,11 @@ final class TopicLosses {
      */
     PendingAckLog recordingGaps(PendingAckLog replayed, Supplier<List<LogGap>> gaps) {
         return new ForwardingLog(replayed) {
+            @Override
+            public List<Long> missingLedgers() {
+                return MissingLedgers.inReplay(lostLedgers, startingPoint().orElseThrow(), Set.of(), losses);
+            }
+
             @Override
             public CompletionStage<Void> confirmOwned() {
                 List<LogGap> skipped = gaps.get().stream()

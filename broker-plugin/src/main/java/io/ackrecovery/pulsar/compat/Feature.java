@@ -17,6 +17,7 @@ public enum Feature {
     STORING_WHILE_STOPPED("storing messages while a recovery has stopped", BUFFER_RECOVERY),
     SHARED_SNAPSHOT_READS("shared snapshot reads of topics without transactions", BUFFER_RECOVERY),
     SNAPSHOT_AFTER_REPLAY("snapshots of idle topics after a replay", BUFFER_RECOVERY),
+    ABORTS_OF_LOST_LEDGERS("keeping aborts whose markers were in a lost ledger", BUFFER_RECOVERY),
     LASTING_SINGLE_READS("keeping batch reads of repaired topics off after an update of policies", BUFFER_RECOVERY);
 
     private final String text;

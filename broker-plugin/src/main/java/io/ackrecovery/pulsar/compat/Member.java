@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.compat;
 
+import static io.ackrecovery.pulsar.compat.Feature.ABORTS_OF_LOST_LEDGERS;
 import static io.ackrecovery.pulsar.compat.Feature.BUFFER_RECOVERY;
 import static io.ackrecovery.pulsar.compat.Feature.CHECKPOINTS;
 import static io.ackrecovery.pulsar.compat.Feature.COORDINATOR_METRICS;
@@ -85,6 +86,16 @@ enum Member {
     ONGOING_TRANSACTIONS(
             BUFFER_RECOVERY, Owner.BUFFER, "ongoingTxns", new TypeLiteral<Map<TxnID, Position>>() {}.getType()),
     CHANGES_SINCE_SNAPSHOT(SNAPSHOT_AFTER_REPLAY, Owner.BUFFER, "changeMaxReadPositionCount", AtomicLong.class),
+    ABORT_MARKERS(
+            ABORTS_OF_LOST_LEDGERS,
+            Owner.SINGLE_PROCESSOR,
+            "aborts",
+            new TypeLiteral<Map<TxnID, Position>>() {}.getType()),
+    SEGMENT_MARKERS(
+            ABORTS_OF_LOST_LEDGERS,
+            Owner.SEGMENT_PROCESSOR,
+            "segmentIndex",
+            new TypeLiteral<Map<Position, TxnID>>() {}.getType()),
     SNAPSHOT_TABLE(SHARED_SNAPSHOT_READS, Owner.SNAPSHOT_SERVICE, "tableView", Object.class),
     SNAPSHOT_THREADS(
             SHARED_SNAPSHOT_READS,
@@ -127,6 +138,8 @@ enum Member {
         static final String WAITING_PLAIN_MESSAGE = BUFFER + "$PendingAddEntryTask";
         static final String SNAPSHOT_SERVICE = "org.apache.pulsar.broker.service.SystemTopicTxnBufferSnapshotService";
         static final String SNAPSHOT_TABLE = TRANSACTION + "buffer.impl.TableView";
+        static final String SINGLE_PROCESSOR = TRANSACTION + "buffer.impl.SingleSnapshotAbortedTxnProcessorImpl";
+        static final String SEGMENT_PROCESSOR = TRANSACTION + "buffer.impl.SnapshotSegmentAbortedTxnProcessorImpl";
         static final String PROCESSOR_SINCE_5 = TRANSACTION + "buffer.impl.AbstractSnapshotAbortedTxnProcessor";
         static final String SUBSCRIPTION = "org.apache.pulsar.broker.service.persistent.PersistentSubscription";
         static final String COORDINATORS = "org.apache.pulsar.broker.TransactionMetadataStoreService";

@@ -3,6 +3,8 @@ package io.ackrecovery.pulsar.compat;
 import io.netty.buffer.ByteBuf;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
@@ -163,6 +165,21 @@ public final class StockInternals {
     /** How often the maximum read position has advanced since the last snapshot. At zero, the buffer takes none. */
     public static AtomicLong changesSinceSnapshot(TopicTransactionBuffer buffer) {
         return (AtomicLong) read(Member.CHANGES_SINCE_SNAPSHOT, buffer);
+    }
+
+    /**
+     * The abort markers by whose ledgers Pulsar decides what to forget: of each abort, or of the last one in each
+     * segment. Empty if that feature is off. Use it only while nothing changes the processor.
+     *
+     * @param processor an {@code AbortedTxnProcessor}, to which only one provider may link
+     */
+    public static Collection<Position> abortMarkers(Object processor) {
+        if (!PULSAR.supports(Feature.ABORTS_OF_LOST_LEDGERS)) {
+            return List.of();
+        }
+        return has(Member.SEGMENT_MARKERS, processor)
+                ? ((Map<Position, TxnID>) read(Member.SEGMENT_MARKERS, processor)).keySet()
+                : ((Map<TxnID, Position>) read(Member.ABORT_MARKERS, processor)).values();
     }
 
     /** Pulsar 4 has one table of snapshots for all threads, and Pulsar 5 one for each. */

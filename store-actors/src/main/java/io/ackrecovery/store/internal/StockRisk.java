@@ -23,6 +23,9 @@ public enum StockRisk {
             "does not know which entries of this topic were given up, and can deliver their aborted and uncommitted"
                     + " messages",
             "Consume the topic, and wait until its retention has removed those ledgers"),
+    LOST_MARKERS(
+            "forgets the aborts whose markers were in a lost ledger of this topic, and delivers their messages",
+            "Consume the topic, and wait until its retention has removed the ledgers before the lost one"),
     TERMINATED(
             "skips the replay of this terminated topic, and delivers the messages that were aborted since its snapshot",
             "Consume and delete the topic"),

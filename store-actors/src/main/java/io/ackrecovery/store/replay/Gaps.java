@@ -14,16 +14,33 @@ final class Gaps {
 
     private Gaps() {}
 
-    /** The log leaves these entries out without a failure, so they need no verdict. */
+    /**
+     * The log leaves these entries out without a failure, so they need no verdict. The handler does not learn of a
+     * missing ledger: it may never have been used, and then no transaction must wait for an operator.
+     */
     static void reportLeftOut(Setup setup, Replay replay, int attempt) {
         for (LogGap lost : replay.slot().log().givenUp()) {
-            Gap gap = LogReplay.describe(lost);
-            if (!replay.gaps().contains(gap)) {
-                replay.remember(gap);
+            if (reportOnce(setup, replay, attempt, LogReplay.describe(lost))) {
                 setup.records().onSkipped(lost, false);
-                setup.report(new RecoveryReport.Skipped(setup.id(), attempt, gap));
             }
         }
+        for (long ledger : replay.slot().log().missingLedgers()) {
+            reportOnce(
+                    setup,
+                    replay,
+                    attempt,
+                    new Gap("missing last ledger " + ledger + ", which may be lost", Gap.UNKNOWN));
+        }
+    }
+
+    /** Returns false if an earlier attempt has reported this gap. */
+    private static boolean reportOnce(Setup setup, Replay replay, int attempt, Gap gap) {
+        if (replay.gaps().contains(gap)) {
+            return false;
+        }
+        replay.remember(gap);
+        setup.report(new RecoveryReport.Skipped(setup.id(), attempt, gap));
+        return true;
     }
 
     /**

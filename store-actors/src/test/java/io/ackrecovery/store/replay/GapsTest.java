@@ -60,6 +60,18 @@ class GapsTest {
     }
 
     @Test
+    void aMissingLastLedgerIsOneGapThatLeavesNothingInDoubt() {
+        log.missingLedgers = List.of(99L);
+        store.logs.on(LOG, Call.READ, 1, OUT);
+
+        store.begin().begin();
+
+        assertOnlyGap(new Gap("missing last ledger 99, which may be lost", Gap.UNKNOWN));
+        assertThat(applied).hasSize(12);
+        assertThat(skipped).isEmpty();
+    }
+
+    @Test
     void aLastLedgerThatIsGoneAtTheSecondOpenIsOneGap() {
         LogPosition end = new LogPosition(at(11).ledgerId() + 10, 5);
         log.end = Optional.of(end);

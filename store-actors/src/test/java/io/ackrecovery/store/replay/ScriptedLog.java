@@ -18,6 +18,7 @@ import java.util.function.Supplier;
 final class ScriptedLog {
 
     Supplier<List<LogGap>> givenUp = List::of;
+    List<Long> missingLedgers = List.of();
     Optional<LogPosition> end = Optional.empty();
     BiFunction<PendingAckLog, LogPosition, LogGap> unavailable = PendingAckLog::unavailableFrom;
     CompletionStage<Set<LogPosition>> unreadable = CompletableFuture.completedFuture(Set.of());
@@ -33,6 +34,11 @@ final class ScriptedLog {
             @Override
             public List<LogGap> givenUp() {
                 return givenUp.get();
+            }
+
+            @Override
+            public List<Long> missingLedgers() {
+                return missingLedgers;
             }
 
             @Override

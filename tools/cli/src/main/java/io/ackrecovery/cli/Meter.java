@@ -5,6 +5,8 @@ import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.supervisor.policy.Ticker;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 
 /** Counts the entries and bytes that were read from one log. Thread-safe. */
 public final class Meter {
@@ -17,6 +19,7 @@ public final class Meter {
     private LogPosition first;
     private LogPosition end;
     private long entries;
+    private final Set<Long> missingLedgers = new HashSet<>();
     private long bytes;
 
     Meter(Ticker ticker) {
@@ -37,6 +40,7 @@ public final class Meter {
             first = log.first();
             end = log.end();
         }
+        missingLedgers.addAll(log.missingLedgers());
         lastAt = ticker.nanos();
     }
 
@@ -61,6 +65,11 @@ public final class Meter {
     /** Last entry to replay; null if the log was not opened. */
     public synchronized LogPosition end() {
         return end;
+    }
+
+    /** How many of the replay's gaps are {@link PendingAckLog#missingLedgers}. */
+    public synchronized int missingLedgers() {
+        return missingLedgers.size();
     }
 
     /** Entries read. An entry that is read twice counts twice. */

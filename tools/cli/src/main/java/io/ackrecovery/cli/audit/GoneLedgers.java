@@ -29,7 +29,8 @@ record GoneLedgers(LogKind kind, LogSurvey survey) {
                     + " Consumers that have not read them need them too; the replay of transactions does not";
         }
         if (ledger.entries() <= 0) {
-            return "no entry of the missing ledger is known to the log or a bookie, so a broker takes it for unused";
+            return "no entry of the missing ledger is known to the log or a bookie, so a broker loads without it."
+                    + " It was never used, or its records are lost: docs/operations.md#a-last-ledger-is-missing";
         }
         LogPosition last = new LogPosition(ledger.id(), ledger.entries() - 1);
         if (kind == LogKind.COORDINATOR && last.isAfter(survey.cursor().markDelete())) {

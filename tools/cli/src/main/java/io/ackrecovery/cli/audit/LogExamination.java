@@ -159,6 +159,9 @@ final class LogExamination {
                 && ledgers.get(ledgers.size() - 1).entries() <= 0) {
             return Set.of(StockRisk.TERMINATED);
         }
+        if (snapshot.hasLostMarkers()) {
+            return Set.of(StockRisk.LOST_MARKERS);
+        }
         return transactions.foundAny() && snapshot.position().isEmpty() ? Set.of(StockRisk.NO_SNAPSHOT) : Set.of();
     }
 
@@ -227,7 +230,9 @@ final class LogExamination {
         Meter meter = replayed.meter();
         Set<StockRisk> risks = new HashSet<>(complete ? found.get() : Set.of());
         risks.addAll(survey.risks());
-        if (!replayed.gaps().isEmpty()) {
+        // A stock broker drops a missing last ledger too.
+        boolean hasSkipped = replayed.gaps().size() > meter.missingLedgers();
+        if (hasSkipped) {
             risks.add(StockRisk.GAP);
         }
         if (complete) {
@@ -256,7 +261,7 @@ final class LogExamination {
                 null,
                 survey.dependent(),
                 null,
-                replayed.outcome() instanceof Outcome.Complete ? gone.whyItLoads() : null,
+                complete && !hasSkipped ? gone.whyItLoads() : null,
                 snapshot,
                 onStock(log, risks),
                 shared.containsKey(log.name()));
