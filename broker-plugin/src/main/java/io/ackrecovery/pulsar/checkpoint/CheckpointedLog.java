@@ -50,6 +50,16 @@ public final class CheckpointedLog {
     }
 
     /**
+     * Call this once, before the handle receives the first replayed record.
+     *
+     * @param highestAtLoad see {@link LoadedCursors}
+     */
+    public ReplayedCommits beginReplay(Optional<AckedPosition> highestAtLoad) {
+        highestAtLoad.ifPresent(seeks::startFrom);
+        return new ReplayedCommits(seeks, held, isAfterSeekOn());
+    }
+
+    /**
      * Call this when the handle has received all replayed records.
      *
      * @param batches the highest entries of which the log acknowledges parts
@@ -61,7 +71,11 @@ public final class CheckpointedLog {
 
     /** Whether a seek since the load has had its repair, or will get it. */
     public boolean repairsSeek() {
-        return setup.settings().enabled() && setup.settings().afterSeek() && seeks.hasNoticedAny();
+        return isAfterSeekOn() && seeks.hasNoticedAny();
+    }
+
+    private boolean isAfterSeekOn() {
+        return setup.settings().enabled() && setup.settings().afterSeek();
     }
 
     /** Appends an acknowledgement. */

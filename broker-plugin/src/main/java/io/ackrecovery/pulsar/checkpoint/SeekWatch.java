@@ -35,6 +35,12 @@ final class SeekWatch {
         this.newCommits = newCommits;
     }
 
+    /** Watches what the cursor had earlier, to notice a seek since then. Call this before the other methods. */
+    synchronized void startFrom(AckedPosition highest) {
+        watched = highest.position();
+        progress = SubscriptionCursor.progressOf(highest);
+    }
+
     /** Watches what the cursor has of this entry, unless a higher one is watched. */
     synchronized void watch(TopicPosition entry) {
         int reached = subscription.progress(entry);

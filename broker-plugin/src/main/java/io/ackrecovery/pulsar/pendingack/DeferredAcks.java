@@ -1,10 +1,13 @@
 package io.ackrecovery.pulsar.pendingack;
 
 import com.google.common.collect.Lists;
+import io.ackrecovery.pulsar.checkpoint.ReplayedCommits;
+import io.ackrecovery.pulsar.checkpoint.TopicPositions;
 import io.ackrecovery.pulsar.logs.Cursors;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.store.record.TxnId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,7 +28,8 @@ import org.apache.pulsar.common.api.proto.CommandAck.AckType;
  * handle's own rule: if the cursor has one of its entries, or a transaction holds one.
  *
  * <p>The handle has more rules for parts of batches and cumulative acknowledgements. From the first such record on,
- * nothing waits here, and only the records that the cursor covers are dropped. Not thread-safe.
+ * nothing waits here, and only the records that the cursor covers are dropped. The same holds from the first commit
+ * after a seek. Not thread-safe.
  */
 final class DeferredAcks {
 
@@ -38,6 +42,7 @@ final class DeferredAcks {
     private record Ack(Position entry, int batchSize) {}
 
     private final ReplayedHandle handle;
+    private final ReplayedCommits commits;
     private final PersistentSubscription subscription;
     private final ManagedCursor cursor;
 
@@ -53,8 +58,9 @@ final class DeferredAcks {
     private boolean hasAccepted;
     private long acksSinceCovered;
 
-    DeferredAcks(ReplayedHandle handle, PersistentSubscription subscription) {
+    DeferredAcks(ReplayedHandle handle, ReplayedCommits commits, PersistentSubscription subscription) {
         this.handle = handle;
+        this.commits = commits;
         this.subscription = subscription;
         cursor = subscription.getCursor();
     }
@@ -68,7 +74,7 @@ final class DeferredAcks {
             return;
         }
 
-        if (!isDeferring || !isIndividual || !isWellFormed || hasPart(record)) {
+        if (!isDeferring || !isIndividual || !isWellFormed || hasPart(record) || handle.hasUndoneCommits()) {
             finish();
             handle.apply(record);
         } else if (isAck) {
@@ -186,7 +192,7 @@ final class DeferredAcks {
                 return false;
             }
         }
-        return subscription.getDispatcher() == null;
+        return subscription.getDispatcher() == null && (acks.isEmpty() || !commits.areUndone());
     }
 
     /**
@@ -197,6 +203,7 @@ final class DeferredAcks {
         Position before = cursor.getMarkDeletedPosition();
         cursor.updateLastActive();
         Cursors.delete(cursor, entries);
+        commits.applied(TopicPositions.fromPulsar(Collections.max(entries)));
         if (!before.equals(cursor.getMarkDeletedPosition())) {
             subscription.updateLastMarkDeleteAdvancedTimestamp();
         }

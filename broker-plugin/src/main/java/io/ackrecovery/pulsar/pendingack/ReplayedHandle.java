@@ -1,8 +1,13 @@
 package io.ackrecovery.pulsar.pendingack;
 
+import io.ackrecovery.pulsar.checkpoint.ReplayedCommits;
+import io.ackrecovery.pulsar.checkpoint.TopicPositions;
 import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.logs.Cursors;
+import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.store.checkpoint.Checkpoint;
+import io.ackrecovery.store.record.TxnId;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.apache.bookkeeper.mledger.ManagedCursor;
@@ -17,30 +22,82 @@ import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckMetadataE
 import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckOp;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.CommandAck.AckType;
+import org.jspecify.annotations.Nullable;
 
 /** A handle that receives replayed records. Use it on the handle's thread, before it learns how its load has ended. */
 final class ReplayedHandle {
     private final PendingAckHandleImpl handle;
     private final MLPendingAckReplyCallBack callBack;
     private final ManagedCursor cursor;
+    private final ReplayedCommits commits;
+
+    /** Null until the replay has left out a commit, and after its end. */
+    private @Nullable UndoneCommits undone;
 
     /** Saves a lookup for each record of a log that has only parts of batches. */
     private boolean mayHoldWholeEntry;
 
-    ReplayedHandle(PendingAckHandleImpl handle, MLPendingAckReplyCallBack callBack, ManagedCursor cursor) {
+    ReplayedHandle(
+            PendingAckHandleImpl handle,
+            MLPendingAckReplyCallBack callBack,
+            ManagedCursor cursor,
+            ReplayedCommits commits) {
         this.handle = handle;
         this.callBack = callBack;
         this.cursor = cursor;
+        this.commits = commits;
         mayHoldWholeEntry = handle.getIndividualAckPositions() != null;
     }
 
     void apply(PendingAckMetadataEntry record) {
-        if (cannotReplay(record)) {
+        if (cannotReplay(record) || conflictsWithUndone(record)) {
+            return;
+        }
+        if (record.getPendingAckOp() == PendingAckOp.COMMIT) {
+            commit(record);
             return;
         }
         callBack.handleMetadataEntry(record);
         if (record.getAckType() == AckType.Cumulative && record.getPendingAckOp() == PendingAckOp.ACK) {
             restoreAckSet(record);
+        }
+    }
+
+    private void commit(PendingAckMetadataEntry record) {
+        TxnId transaction = TxnIds.of(record);
+        if (commits.apply(transaction, () -> callBack.handleMetadataEntry(record))) {
+            return;
+        }
+        if (record.getAckType() == AckType.Cumulative) {
+            undone().addCumulative();
+            callBack.handleMetadataEntry(
+                    new PendingAckMetadataEntry().copyFrom(record).setPendingAckOp(PendingAckOp.ABORT));
+        } else {
+            undone().take(TxnIds.toPulsar(transaction));
+        }
+    }
+
+    private UndoneCommits undone() {
+        if (undone == null) {
+            undone = new UndoneCommits(handle, cursor);
+        }
+        return undone;
+    }
+
+    private boolean conflictsWithUndone(PendingAckMetadataEntry record) {
+        return undone != null && record.getAckType() == AckType.Individual && undone.conflictWith(record);
+    }
+
+    /** Whether a commit was left out because of a seek. The cursor then no longer shows all conflicts. */
+    boolean hasUndoneCommits() {
+        return undone != null;
+    }
+
+    /** Call this after the last record. */
+    void finish() {
+        if (undone != null) {
+            undone.releaseParts();
+            undone = null;
         }
     }
 
@@ -85,12 +142,18 @@ final class ReplayedHandle {
     /** Acknowledges entries as the commit of a transaction does, except those that an open transaction holds. */
     void acknowledge(List<Position> entries) {
         Map<Position, ?> held = handle.getIndividualAckPositions();
-        List<Position> free = held == null || held.isEmpty()
-                ? entries
-                : entries.stream().filter(entry -> !held.containsKey(entry)).toList();
         // Even a delete that changes nothing can leave the cursor dirty, and its flush skips compacted keys.
-        if (!free.stream().allMatch(cursor::isMessageDeleted)) {
-            Cursors.delete(cursor, free);
+        List<Position> missing = entries.stream()
+                .filter(entry -> (held == null || !held.containsKey(entry)) && !cursor.isMessageDeleted(entry))
+                .toList();
+        if (missing.isEmpty()) {
+            return;
+        }
+        if (commits.areUndone()) {
+            missing.forEach(undone()::add);
+        } else {
+            Cursors.delete(cursor, missing);
+            commits.applied(TopicPositions.fromPulsar(Collections.max(missing)));
         }
     }
 

@@ -7,6 +7,8 @@ import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.internal.loss.LastLedgerRecovery;
 import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.pulsar.checkpoint.CheckpointSchedule;
+import io.ackrecovery.pulsar.checkpoint.LoadedCursors;
+import io.ackrecovery.pulsar.checkpoint.ReplayedCommits;
 import io.ackrecovery.pulsar.guard.Guard;
 import io.ackrecovery.pulsar.logs.BrokerLog;
 import io.ackrecovery.pulsar.logs.HandleExceptions;
@@ -57,6 +59,7 @@ final class SubscriptionLoadRequest implements LoadRequest {
     private final CompletableFuture<PendingAckStore> answer = new CompletableFuture<>();
     private volatile OpenPendingAckLog opened;
     private volatile ReplayCall replay;
+    private volatile ReplayedHandle replayed;
     private volatile DeferredAcks deferred;
     private volatile boolean isClosing;
     private volatile boolean isHandedOver;
@@ -172,8 +175,9 @@ final class SubscriptionLoadRequest implements LoadRequest {
         Executor executor = running.into(subscription.topic(), ofHandle);
         MLPendingAckReplyCallBack callBack = new MLPendingAckReplyCallBack(handle);
         ManagedCursor cursor = subscription.subscription().getCursor();
-        ReplayedHandle replayed = new ReplayedHandle(handle, callBack, cursor);
-        deferred = new DeferredAcks(replayed, subscription.subscription());
+        ReplayedCommits commits = store.checkpoints().beginReplay(LoadedCursors.highestOf(subscription.subscription()));
+        replayed = new ReplayedHandle(handle, callBack, cursor, commits);
+        deferred = new DeferredAcks(replayed, commits, subscription.subscription());
         target.attach(
                 deferred::apply,
                 deferred::acknowledge,
@@ -213,6 +217,7 @@ final class SubscriptionLoadRequest implements LoadRequest {
                 () -> {
                     target.finish();
                     deferred.finish();
+                    replayed.finish();
                     if (settings().guards().isOn(Guard.LATE_ACK)) {
                         ReplayedHandle.passAborts(replay.handle());
                     }
