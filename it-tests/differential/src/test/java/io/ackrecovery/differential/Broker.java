@@ -3,8 +3,10 @@ package io.ackrecovery.differential;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Interception;
 import io.ackrecovery.it.support.Metrics;
+import io.ackrecovery.it.support.RunningBroker;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Level;
@@ -13,6 +15,8 @@ import java.util.stream.Stream;
 import org.apache.pulsar.broker.PulsarServerException;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.ServiceConfiguration;
+import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
+import org.apache.pulsar.broker.transaction.pendingack.TransactionPendingAckStoreProvider;
 import org.apache.pulsar.client.admin.PulsarAdmin;
 import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.PulsarClientException;
@@ -39,6 +43,7 @@ final class Broker {
 
     private final PulsarService service;
     private final boolean plugin;
+    private final Object providerLock = new Object();
     private PulsarClientImpl client;
     private Outages outages;
 
@@ -118,6 +123,30 @@ final class Broker {
                 .findAny()
                 .orElseThrow(() -> new IllegalStateException(
                         "the plug-in is not active; check that this jar knows each ackRecovery setting"));
+    }
+
+    /** The steps load the topic. Its subscription begins its replay after them, on both kinds of broker. */
+    void beforeReplay(String topic, RunningBroker.Steps steps) throws Exception {
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        synchronized (providerLock) {
+            TransactionPendingAckStoreProvider configured = service.getTransactionPendingAckStoreProvider();
+            Object delaying = Interception.wrap(
+                    TransactionPendingAckStoreProvider.class, configured, (provider, method, arguments) -> {
+                        Object answer = Interception.proceed(provider, method, arguments);
+                        boolean waits = method.getName().equals("checkInitializedBefore")
+                                && ((PersistentSubscription) arguments[0])
+                                        .getTopicName()
+                                        .equals(topic);
+                        return waits ? ended.thenCompose(none -> (CompletableFuture<?>) answer) : answer;
+                    });
+            BrokerCluster.use(service, (TransactionPendingAckStoreProvider) delaying);
+            try {
+                steps.run();
+            } finally {
+                BrokerCluster.use(service, configured);
+                ended.complete(null);
+            }
+        }
     }
 
     /**

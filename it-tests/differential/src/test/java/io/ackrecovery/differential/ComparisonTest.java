@@ -11,6 +11,7 @@ import io.ackrecovery.differential.Operation.Ending;
 import io.ackrecovery.differential.Operation.Kill;
 import io.ackrecovery.differential.Operation.Receive;
 import io.ackrecovery.differential.Operation.Seek;
+import io.ackrecovery.differential.Operation.Seeker;
 import io.ackrecovery.differential.Operation.TxnAck;
 import io.ackrecovery.differential.Operation.TxnAckUpTo;
 import io.ackrecovery.differential.Operation.Unload;
@@ -36,7 +37,7 @@ class ComparisonTest {
 
     private static final Operation ACK = new TxnAck(1, Messages.of(1));
     private static final Operation COMMIT = new End(1, Ending.COMMIT);
-    private static final Operation SEEK = new Seek(0, true);
+    private static final Operation SEEK = new Seek(0, Seeker.ADMIN);
     private static final Sequence UNDONE_COMMIT = sequence(ACK, COMMIT, SEEK, new Unload(), new Receive());
 
     @Test
@@ -57,6 +58,38 @@ class ComparisonTest {
                         ofBoth(killed, allBut(1)),
                         ofBoth(hidden, allBut(1, 2))))
                 .containsOnly(new KnownDefects(Set.of(Defect.REPLAY_UNDOES_SEEK)));
+    }
+
+    @Test
+    void aSeekAtALoadMustLastUnlessTheCursorMayLackTheCommit() {
+        Operation seek = new Seek(0, Seeker.ADMIN_AT_LOAD);
+        Function<Operation, Verdict> after =
+                reload -> ofBoth(sequence(ACK, COMMIT, reload, seek, new Receive()), allBut(1));
+        Sequence part = sequence(new TxnAck(1, Messages.of(3)), COMMIT, new Unload(), seek, new Receive());
+
+        assertFails(after.apply(new Unload()), Kind.UNCORRECTED_DEFECT);
+        assertFails(after.apply(new Kill(Cursor.CURRENT)), Kind.UNCORRECTED_DEFECT);
+        assertThat(List.of(
+                        after.apply(new Kill(Cursor.LEDGER_LOST)),
+                        after.apply(new Operation.ReturnToStock()),
+                        ofBoth(part, allBut(3))))
+                .containsOnly(new KnownDefects(Set.of(Defect.REPLAY_UNDOES_SEEK)));
+    }
+
+    @Test
+    void aKillMayUndoASeekThatLastsOnStockOnlyWithOpenAcks() {
+        Sequence sequence = sequence(
+                new TxnAck(1, Messages.of(0, 1)),
+                new Operation.ExpireUpTo(0),
+                new Unload(),
+                COMMIT,
+                new Seek(1, Seeker.ADMIN),
+                new Kill(Cursor.CURRENT),
+                new Receive());
+
+        assertFails(verdict(sequence, allBut(0), allBut(0, 1)), Kind.WORSE_THAN_STOCK);
+        assertThat(verdict(with(Settings.OPEN_ACKS, sequence), allBut(0), allBut(0, 1)))
+                .isInstanceOf(KnownDefects.class);
     }
 
     @Test
@@ -216,7 +249,7 @@ class ComparisonTest {
                         ACK,
                         COMMIT,
                         new TxnAck(2, Messages.of(0)),
-                        new Seek(1, true),
+                        new Seek(1, Seeker.ADMIN),
                         reload,
                         new End(2, Ending.ABORT),
                         SEEK,

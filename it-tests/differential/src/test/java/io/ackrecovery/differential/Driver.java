@@ -47,6 +47,7 @@ final class Driver implements Side.Player {
     private final Map<Integer, TxnID> open = new HashMap<>();
     private final List<Answer> answers = new ArrayList<>();
     private Broker broker;
+    private boolean hasDelayedSeek;
 
     /** @param name of a topic that does not exist yet */
     Driver(Sequence sequence, String name) {
@@ -88,11 +89,15 @@ final class Driver implements Side.Player {
     @Override
     public void proceed() {
         try {
-            if (answers.isEmpty()) {
+            if (answers.isEmpty() && !hasDelayedSeek) {
                 createTopic();
             }
             boolean leave = false;
             while (!leave) {
+                hasDelayedSeek = !hasDelayedSeek && isSeekBeforeKill(answers.size());
+                if (hasDelayedSeek) {
+                    return;
+                }
                 Operation operation = operations.get(answers.size());
                 Answer answer = perform(operation);
                 leave = answers.size() == operations.size() - 1
@@ -108,6 +113,20 @@ final class Driver implements Side.Player {
             }
         } catch (Exception failed) {
             answers.add(new Failed(failed.toString()));
+        }
+    }
+
+    /** The kill waits for all other sequences. That would leave the plug-in the time for a checkpoint. */
+    private boolean isSeekBeforeKill(int step) {
+        return operations.get(step) instanceof Seek
+                && step + 1 < operations.size()
+                && operations.get(step + 1) instanceof Kill;
+    }
+
+    @Override
+    public void beforeKill() {
+        if (hasDelayedSeek) {
+            proceed();
         }
     }
 
@@ -145,7 +164,7 @@ final class Driver implements Side.Player {
             end(id(end.transaction()), end.ending());
             open.remove(end.transaction());
         } else if (operation instanceof Seek seek) {
-            partitionOf(seek.message()).seek(seek.message(), seek.byAdmin());
+            partitionOf(seek.message()).seek(seek.message(), seek.by());
         } else if (operation instanceof ClearBacklog clear) {
             partitions.get(clear.partition()).clearBacklog();
         } else if (operation instanceof ExpireUpTo expiry) {

@@ -13,6 +13,7 @@ import io.ackrecovery.differential.Operation.Ending;
 import io.ackrecovery.differential.Operation.Kill;
 import io.ackrecovery.differential.Operation.Reload;
 import io.ackrecovery.differential.Operation.Seek;
+import io.ackrecovery.differential.Operation.Seeker;
 import io.ackrecovery.differential.Operation.TxnAck;
 import io.ackrecovery.differential.Operation.TxnAckUpTo;
 import java.util.ArrayList;
@@ -49,6 +50,15 @@ final class Exposure {
     /** Those of the current broker. */
     private Corrections corrections;
 
+    /** Whether a load may have found less in the cursor than was acknowledged of whole entries. */
+    private boolean hasLostAcks;
+
+    /** Null before the first. */
+    private Reload lastReload;
+
+    /** At the last reload. */
+    private boolean repeatsOpenAcks;
+
     private boolean hasReturnedToStock;
     private boolean hasEndedAlteredHolder;
     private int commitsBeforeReturn;
@@ -60,6 +70,9 @@ final class Exposure {
     private Messages ordinary = Messages.NONE;
     private Messages partsInHandle = Messages.NONE;
     private Messages clearedBySeek = Messages.NONE;
+
+    /** What {@code open-acks} may have written again. */
+    private Messages repeated = Messages.NONE;
 
     /** The refused cumulative acknowledgements that are in the log. */
     private Messages refusedCumulatively = Messages.NONE;
@@ -106,6 +119,7 @@ final class Exposure {
                                 ? repeatedAfterReturn()
                                         .plus(abortedAfterReturn())
                                         .plus(lostBeforeSeek())
+                                        .plus(droppedBeforeSeek())
                                 : Messages.NONE)
                 .plus(symptom == Symptom.FORGOTTEN ? widenedAfterReturn().plus(droppedUnderRefusal()) : Messages.NONE);
     }
@@ -113,6 +127,11 @@ final class Exposure {
     /** Stock's replay leaves a seek alone, only because it loses the cumulative commit that would undo it. */
     private Messages lostBeforeSeek() {
         return to(Defect.REPLAY_ABORTS_OTHER_TRANSACTION).plus(heldAfterRefusal).within(to(Defect.REPLAY_UNDOES_SEEK));
+    }
+
+    /** Stock's replay leaves a seek alone, only because it drops a list that the optional {@code open-acks} has saved. */
+    private Messages droppedBeforeSeek() {
+        return repeated.within(to(Defect.REPLAY_UNDOES_SEEK));
     }
 
     /**
@@ -180,7 +199,11 @@ final class Exposure {
         } else if (operation instanceof End end) {
             onEnd(end);
         } else if (operation instanceof Seek seek) {
-            onSeek(topic.from(seek.message()));
+            if (seek.by() == Seeker.ADMIN_AT_LOAD && lastReload != null) {
+                onSeekAtLoad(topic.from(seek.message()));
+            } else {
+                onSeek(topic.from(seek.message()), Messages.NONE);
+            }
         } else if (operation instanceof Reload reload) {
             onReload(reload);
         }
@@ -292,11 +315,20 @@ final class Exposure {
         now(Defect.CUMULATIVE_ACK_REPLACES_INDEXES, restOfBatch.within(model.possiblyAcknowledged()));
     }
 
-    private void onSeek(Messages back) {
+    /** Only the stored cursor can show this seek, and the replay of the last reload comes after it. */
+    private void onSeekAtLoad(Messages back) {
+        onSeek(back, hasLostAcks ? topic.all() : topic.parts(model.committedInCursor()));
+        now(Defect.REPLAY_UNDOES_SEEK, seekRepair.unnoticed());
+        onReplay(lastReload);
+    }
+
+    /** @param notLoaded acknowledgements that the cursor may lack until a replay */
+    private void onSeek(Messages back, Messages notLoaded) {
         movedBack = true;
         Messages undone = back.within(messagesOf(committed.stream()));
         if (corrections.seekRepair()) {
-            seekRepair.onSeek(undone, toAny(defect -> defect.causes(Symptom.FORGOTTEN)));
+            seekRepair.onSeek(
+                    undone, toAny(defect -> defect.causes(Symptom.FORGOTTEN)).plus(notLoaded));
         } else {
             afterLoad(Defect.REPLAY_UNDOES_SEEK, undone);
         }
@@ -305,24 +337,33 @@ final class Exposure {
     }
 
     private void onReload(Reload reload) {
-        boolean repeatsOpenAcks = corrections.openAcks() && !(reload instanceof Kill);
+        lastReload = reload;
+        if (sequence.settings().repeatsOpenAcks() && !hasReturnedToStock && !(reload instanceof Kill)) {
+            repeated = repeated.plus(messagesOf(open.stream().filter(this::meetsOtherAck)));
+        }
+        repeatsOpenAcks = corrections.openAcks() && !(reload instanceof Kill);
         now(Defect.REPLAY_UNDOES_SEEK, seekRepair.onReload(reload, to(Defect.CUMULATIVE_ACK_HIDES_END)));
         if (reload instanceof Operation.ReturnToStock) {
             hasReturnedToStock = true;
             corrections = Corrections.NONE;
         }
+        if (reload instanceof Kill kill && kill.cursor() == Cursor.AS_WRITTEN) {
+            now(Defect.SEEK_STORES_OLD_ACKS, clearedBySeek);
+        }
+        onReplay(reload);
+    }
+
+    private void onReplay(Reload reload) {
         atNextLoad.forEach((defect, messages) -> {
             if (!(corrections.replay() && defect.isOnlyInStockReplay())) {
                 now(defect, messages);
             }
         });
         contested = contested.plus(displacedAfterReturn());
-        if (reload instanceof Kill kill && kill.cursor() == Cursor.AS_WRITTEN) {
-            now(Defect.SEEK_STORES_OLD_ACKS, clearedBySeek);
-        }
         boolean partlyStored = sequence.settings().smallCursorLimits()
                 || reload instanceof Kill kill && kill.cursor() != Cursor.CURRENT;
         movedBack |= partlyStored;
+        hasLostAcks |= partlyStored;
         if (movedBack) {
             contested = contested.plus(overlappingRefusals()).plus(displacedByRefusal());
         }

@@ -14,6 +14,7 @@ import io.ackrecovery.differential.Operation.Kill;
 import io.ackrecovery.differential.Operation.Receive;
 import io.ackrecovery.differential.Operation.ReturnToStock;
 import io.ackrecovery.differential.Operation.Seek;
+import io.ackrecovery.differential.Operation.Seeker;
 import io.ackrecovery.differential.Operation.Skip;
 import io.ackrecovery.differential.Operation.Stats;
 import io.ackrecovery.differential.Operation.TxnAck;
@@ -61,7 +62,9 @@ final class Generator {
         CHECKPOINTS(80),
         BURSTS(50),
         KILL(45),
-        RETURN_TO_STOCK(20);
+        RETURN_TO_STOCK(20),
+        SEEK_AT_LOAD(35),
+        SEEK_THEN_KILL(20);
 
         private final int percentOfSeeds;
 
@@ -113,6 +116,9 @@ final class Generator {
             work();
             interrupt();
         }
+        if (has(Feature.SEEK_THEN_KILL) && canKill()) {
+            seekThenKill();
+        }
         open.addAll(abandoned);
         endOpen();
         add(new Receive());
@@ -150,12 +156,38 @@ final class Generator {
         if (random.nextInt(5) == 0) {
             add(reload());
         }
+        if (has(Feature.SEEK_AT_LOAD) && random.nextInt(4) > 0) {
+            add(new Seek(seekTarget(), Seeker.ADMIN_AT_LOAD));
+        }
         if (has(Feature.BURSTS) && random.nextInt(4) > 0) {
             endOpen();
         }
         if (random.nextInt(4) > 0) {
             add(new Receive());
         }
+    }
+
+    /**
+     * The seek goes into a list whose transaction was open at an unload. If its first entry has expired, a stock replay
+     * drops the list, and so leaves the seek alone.
+     */
+    private void seekThenKill() {
+        endOpen();
+        Messages free = model.free().within(topic.partitions().get(partition()));
+        List<Messages> entries =
+                topic.entriesOf(free.minus(topic.parts(free))).stream().limit(4).toList();
+        if (entries.size() < 2) {
+            return;
+        }
+        int transaction = ++transactions;
+        add(new TxnAck(transaction, Messages.union(entries.stream())));
+        if (random.nextInt(4) > 0) {
+            add(new ExpireUpTo(entries.get(0).last()));
+        }
+        add(new Unload());
+        add(new End(transaction, Ending.COMMIT));
+        add(new Seek(entries.get(1).first(), seeker()));
+        add(kill());
     }
 
     private void endOpen() {
@@ -214,24 +246,40 @@ final class Generator {
     }
 
     private Operation seek() {
+        return new Seek(seekTarget(), seeker());
+    }
+
+    private Seeker seeker() {
+        return any(List.of(Seeker.CONSUMER, Seeker.ADMIN));
+    }
+
+    private int seekTarget() {
         Messages done = model.possiblyAcknowledged();
         Messages target = done.isEmpty() || random.nextBoolean() ? entry() : topic.entryOf(done.last());
-        return new Seek(target.first(), random.nextBoolean());
+        return target.first();
     }
 
     private Operation reload() {
-        if (has(Feature.KILL) && !onStock && kills < MAX_KILLS && random.nextInt(4) > 0) {
-            kills++;
-            return new Kill(any(
-                    sequence.settings().cursorWritesDependOnTime()
-                            ? List.of(Cursor.CURRENT, Cursor.LEDGER_LOST)
-                            : List.of(Cursor.values())));
+        if (has(Feature.KILL) && canKill() && random.nextInt(4) > 0) {
+            return kill();
         }
         if (has(Feature.RETURN_TO_STOCK) && !onStock) {
             onStock = true;
             return new ReturnToStock();
         }
         return new Unload();
+    }
+
+    private boolean canKill() {
+        return !onStock && kills < MAX_KILLS;
+    }
+
+    private Operation kill() {
+        kills++;
+        return new Kill(any(
+                sequence.settings().cursorWritesDependOnTime()
+                        ? List.of(Cursor.CURRENT, Cursor.LEDGER_LOST)
+                        : List.of(Cursor.values())));
     }
 
     private int transaction() {

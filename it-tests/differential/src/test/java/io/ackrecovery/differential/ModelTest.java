@@ -53,7 +53,7 @@ class ModelTest {
     @Test
     void aSeekBringsBackCommittedMessagesButNoPendingOnes() {
         after(new TxnAck(1, Messages.of(1)), new End(1, Ending.COMMIT), new TxnAck(2, Messages.of(6)));
-        after(new Seek(1, true));
+        after(new Seek(1, Operation.Seeker.ADMIN));
 
         assertThat(required()).isEqualTo(Messages.range(1, 6));
         assertThat(forbidden()).isEqualTo(Messages.of(0, 6));

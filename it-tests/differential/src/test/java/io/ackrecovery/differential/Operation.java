@@ -17,8 +17,12 @@ sealed interface Operation {
 
     record End(int transaction, Ending ending) implements Operation {}
 
-    /** @param message the first of an entry */
-    record Seek(int message, boolean byAdmin) implements Operation {}
+    /**
+     * If a {@link Kill} is next, it comes at once, usually before the seek's checkpoint.
+     *
+     * @param message the first of an entry
+     */
+    record Seek(int message, Seeker by) implements Operation {}
 
     record Skip(int partition, int entries) implements Operation {}
 
@@ -50,6 +54,13 @@ sealed interface Operation {
 
     /** Unloads the topic and continues on a broker without the plug-in. */
     record ReturnToStock() implements Reload {}
+
+    enum Seeker {
+        CONSUMER,
+        ADMIN,
+        /** If the topic is not loaded, the seek loads it, and ends before the replay begins. */
+        ADMIN_AT_LOAD
+    }
 
     enum Ending {
         COMMIT,

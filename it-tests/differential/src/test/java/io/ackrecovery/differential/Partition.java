@@ -3,6 +3,7 @@ package io.ackrecovery.differential;
 import io.ackrecovery.differential.Answer.Pending;
 import io.ackrecovery.differential.Answer.Skipped;
 import io.ackrecovery.differential.Answer.Unavailable;
+import io.ackrecovery.differential.Operation.Seeker;
 import io.ackrecovery.differential.WireConsumer.Delivery;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -111,8 +112,14 @@ final class Partition {
         return received;
     }
 
-    void seek(int message, boolean byAdmin) throws Exception {
-        if (byAdmin) {
+    void seek(int message, Seeker by) throws Exception {
+        if (by == Seeker.ADMIN_AT_LOAD && !internals().isLoaded()) {
+            broker.beforeReplay(
+                    name, () -> broker.admin().topics().resetCursor(name, SUBSCRIPTION, messageId(message)));
+            attach();
+            return;
+        }
+        if (by != Seeker.CONSUMER) {
             loadedTopics().resetCursor(name, SUBSCRIPTION, messageId(message));
         } else {
             attach().seek(position(message));

@@ -67,6 +67,11 @@ final class SeekRepair {
         }
     }
 
+    /** The undone commits of the seeks that the plug-in may have missed. */
+    Messages unnoticed() {
+        return unnoticed;
+    }
+
     /**
      * Returns the undone commits that the log may still have.
      *

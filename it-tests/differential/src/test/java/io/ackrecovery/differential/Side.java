@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 import org.apache.commons.io.FileUtils;
 
 /**
@@ -28,6 +29,9 @@ final class Side {
 
         /** Continues until the sequence ends or needs another broker. */
         void proceed();
+
+        /** Performs the steps that {@link #proceed} has left for the moment before the kill. */
+        default void beforeKill() {}
     }
 
     private final Subject<?, ?> subject;
@@ -78,14 +82,20 @@ final class Side {
             for (Player player : players) {
                 player.moveTo(broker);
             }
-            // Bounded, because each wait of a player is.
-            CompletableFuture.allOf(players.stream()
-                            .map(player -> CompletableFuture.runAsync(player::proceed, threads))
-                            .toArray(CompletableFuture<?>[]::new))
-                    .get();
-            return plugin ? subject.provoked(broker) : 0;
+            runAll(players, Player::proceed);
+            long provoked = plugin ? subject.provoked(broker) : 0;
+            runAll(players, Player::beforeKill);
+            return provoked;
         } finally {
             broker.kill();
         }
+    }
+
+    /** Bounded, because each wait of a player is. */
+    private void runAll(List<? extends Player> players, Consumer<Player> steps) throws Exception {
+        CompletableFuture.allOf(players.stream()
+                        .map(player -> CompletableFuture.runAsync(() -> steps.accept(player), threads))
+                        .toArray(CompletableFuture<?>[]::new))
+                .get();
     }
 }
