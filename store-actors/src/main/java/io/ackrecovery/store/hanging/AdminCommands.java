@@ -32,11 +32,6 @@ public final class AdminCommands {
                 + option("--subscription", subscription);
     }
 
-    /** Acknowledges all messages before the first entry of this ledger, and none from there on. */
-    public static String resetCursor(String topic, String subscription, long ledger) {
-        return onCursor("topics reset-cursor", topic, subscription, "--messageId " + ledger + ":0");
-    }
-
     /** A command of Pulsar for a subscription or replicator. The options must need no quotes. */
     public static String onCursor(String command, String topic, String cursor, String options) {
         return program(topic + cursor) + " " + command + option("--subscription", cursor) + " " + options + " "
