@@ -65,7 +65,10 @@ record LiveSubscription(PersistentSubscription subscription) implements Awaiting
         return subscription.getPendingAckHandle() instanceof PendingAckHandleImpl handle ? handle : null;
     }
 
-    /** Why this subscription is no longer in use; empty while it is. Reads only local state. */
+    /**
+     * Why this subscription is no longer in use; empty while it is. Reads only local state. A closed handle is also passed to
+     * {@link FailedDeletion}, because its state no longer shows the close once its load has failed.
+     */
     Optional<Exception> closedReason() {
         PendingAckHandleImpl handle = handle();
         String reason = null;
@@ -74,6 +77,7 @@ record LiveSubscription(PersistentSubscription subscription) implements Awaiting
         } else if (isReplaced()) {
             reason = "Subscription " + subscription.getName() + " of topic " + topic().getName() + " was replaced";
         } else if (handle != null && handle.checkIfClose()) {
+            FailedDeletion.watchIfClosed(this);
             reason = "Subscription " + subscription.getName() + " of topic " + topic().getName() + " is closed";
         }
         return reason == null ? Optional.empty() : Optional.of(new ServiceUnitNotReadyException(reason));
@@ -84,6 +88,11 @@ record LiveSubscription(PersistentSubscription subscription) implements Awaiting
         Optional<Exception> reason = closedReason();
         reason.ifPresent(closed -> handle().pendingAckHandleFuture().completeExceptionally(closed));
         return reason.isPresent();
+    }
+
+    /** Whether an open topic of the broker lists this subscription object. */
+    boolean isCurrent() {
+        return !isTopicClosed() && !isReplaced() && topic().getSubscription(subscription.getName()) == subscription;
     }
 
     /** Pulsar resumes a topic whose deletion fails, but never opens a closed transaction buffer again. */

@@ -1,0 +1,85 @@
+package io.ackrecovery.pulsar.pendingack;
+
+import com.google.common.collect.MapMaker;
+import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.pulsar.compat.StockInternals;
+import java.util.Collections;
+import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
+import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replaces a subscription whose deletion has ended its recovery, and has then failed. Pulsar closes the handle, fences the
+ * subscription, and deletes its log and its cursor. After a failure it only lifts the fence, so the closed handle would never
+ * load its log.
+ *
+ * <p>There is no event for that failure, so this class looks at the subscription until it is gone or replaced.
+ */
+final class FailedDeletion {
+    private static final Logger LOG = LoggerFactory.getLogger(FailedDeletion.class);
+    private static final long INTERVAL_MILLIS = 250;
+
+    private static final Set<PersistentSubscription> WATCHED =
+            Collections.newSetFromMap(new MapMaker().weakKeys().makeMap());
+
+    private final LiveSubscription live;
+
+    private FailedDeletion(LiveSubscription live) {
+        this.live = live;
+    }
+
+    /** Call this when a load ends early. Takes no lock of Pulsar. */
+    static void watchIfClosed(LiveSubscription live) {
+        PendingAckHandleImpl handle = live.handle();
+        if (handle != null && handle.checkIfClose() && live.isCurrent() && WATCHED.add(live.subscription())) {
+            FailedDeletion deletion = new FailedDeletion(live);
+            deletion.whenUnfenced(deletion::awaitClose);
+        }
+    }
+
+    /** Runs the step at the next look that finds no fence, unless the subscription is gone by then. */
+    private void whenUnfenced(Runnable step) {
+        try {
+            live.broker().getExecutor().schedule(() -> look(step), INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException closing) {
+            LOG.debug(
+                    "The broker is closing, and with it topic {}", live.topic().getName());
+        }
+    }
+
+    private void look(Runnable step) {
+        boolean isFenced =
+                StockInternals.isFenced(live.subscription()) || live.topic().isClosingOrDeleting();
+        if (!live.isCurrent()) {
+            return;
+        }
+        if (isFenced) {
+            whenUnfenced(step);
+        } else {
+            step.run();
+        }
+    }
+
+    /** A deletion without force sets its fence only after the handle has closed. A second close ends with that one. */
+    private void awaitClose() {
+        Stages.call(() -> live.handle().closeAsync()).whenComplete((closed, failure) -> whenUnfenced(this::replace));
+    }
+
+    private void replace() {
+        String name = live.subscription().getName();
+        LOG.info(
+                "Reloading a subscription whose deletion has failed: topic={} subscription={}",
+                live.topic().getName(),
+                name);
+        Stages.call(() -> live.topic().unloadSubscription(name)).whenComplete((replaced, failure) -> {
+            // Pulsar leaves the subscription fenced if its topic is busy.
+            if (failure != null && live.isCurrent()) {
+                live.reloadTopic();
+            }
+        });
+    }
+}
