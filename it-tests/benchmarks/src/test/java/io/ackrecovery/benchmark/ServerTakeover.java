@@ -60,14 +60,19 @@ final class ServerTakeover implements Sides.Workload {
                 bookies);
     }
 
+    /** @param workload the name of the case that the sides run */
+    static Sides newSides(String workload, Options options) throws IOException {
+        List<String> words = new ArrayList<>(options.words());
+        words.set(0, workload);
+        return new Sides(new Options(words), DIRECT_MEMORY).awaitingCompilers();
+    }
+
     static void compare(Options options, Findings findings) throws IOException {
         List<String> latencies = options.list("--latencies", LATENCIES);
         if (!latencies.stream().allMatch(latency -> latency.matches("\\d+(\\+\\d+)?"))) {
             throw new IllegalArgumentException("--latencies must be like " + LATENCIES + ", not " + latencies);
         }
-        List<String> words = new ArrayList<>(options.words());
-        words.set(0, NAME);
-        try (Sides sides = new Sides(new Options(words), DIRECT_MEMORY).awaitingCompilers()) {
+        try (Sides sides = newSides(NAME, options)) {
             sides.prepare("write");
             for (int round = 0; round < options.number("--warm-ups", 2); round++) {
                 sides.prepare("load 2");

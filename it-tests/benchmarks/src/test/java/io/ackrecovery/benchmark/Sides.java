@@ -144,12 +144,14 @@ final class Sides implements AutoCloseable {
     /** The main loop of a side. Ends with its input. */
     static void serve(Options options) throws Exception {
         String benchmark = options.text("--benchmark", "");
-        try (ProductionCluster cluster = benchmark.equals(ServerTakeover.NAME)
-                ? ServerTakeover.newCluster(options)
-                : new ProductionCluster(
-                        options.text("--provider", ""), options::configure, BookieSettings.ofPulsar())) {
+        try (ProductionCluster cluster =
+                List.of(ServerTakeover.NAME, SlowSmallTakeover.NAME).contains(benchmark)
+                        ? ServerTakeover.newCluster(options)
+                        : new ProductionCluster(
+                                options.text("--provider", ""), options::configure, BookieSettings.ofPulsar())) {
             Workload workload = switch (benchmark) {
                 case ServerTakeover.NAME -> new ServerTakeover(cluster, options);
+                case SlowSmallTakeover.NAME -> new SlowSmallTakeover(cluster, options);
                 case "steady" -> new SteadyBenchmark(cluster, options);
                 case "long-replay" -> new LongReplayBenchmark(cluster, options);
                 case "takeover" -> new TakeoverBenchmark(cluster, options);

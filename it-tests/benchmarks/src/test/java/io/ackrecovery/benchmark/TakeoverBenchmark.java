@@ -17,8 +17,15 @@ import java.util.concurrent.TimeUnit;
 
 /** Brokers load many healthy logs at once while a neighbour reads other ledgers, on each of two {@link Sides}. */
 final class TakeoverBenchmark implements Sides.Workload {
-    private static final List<String> CASES =
-            List.of("small", "large", "long", "hanging", "busy-small", "busy-large", ServerTakeover.NAME);
+    private static final List<String> CASES = List.of(
+            "small",
+            "large",
+            "long",
+            "hanging",
+            "busy-small",
+            "busy-large",
+            ServerTakeover.NAME,
+            SlowSmallTakeover.NAME);
     private static final List<String> COUNTS = List.of("failed others", "refused", "quarantines");
     private static final int SUBSCRIPTIONS = 10;
     private static final int RECORDS = 400;
@@ -52,13 +59,17 @@ final class TakeoverBenchmark implements Sides.Workload {
             throw new IllegalArgumentException("--case must be some of " + CASES + ", not " + cases);
         }
         Findings findings = new Findings(options);
-        List<String> usual =
-                cases.stream().filter(name -> !name.equals(ServerTakeover.NAME)).toList();
+        List<String> usual = cases.stream()
+                .filter(name -> !name.equals(ServerTakeover.NAME) && !name.equals(SlowSmallTakeover.NAME))
+                .toList();
         if (!usual.isEmpty()) {
             compare(usual, options, findings);
         }
         if (cases.contains(ServerTakeover.NAME)) {
             ServerTakeover.compare(options, findings);
+        }
+        if (cases.contains(SlowSmallTakeover.NAME)) {
+            SlowSmallTakeover.compare(options, findings);
         }
         findings.write();
     }

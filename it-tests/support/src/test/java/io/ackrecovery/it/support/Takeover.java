@@ -167,6 +167,11 @@ public final class Takeover {
         return loading;
     }
 
+    /** Closes the topic of this log, and loads it again. Completes when the log serves. */
+    public CompletableFuture<Void> reload(Log log) {
+        return load(log.topic()).thenCompose(topic -> topic.close(true)).thenCompose(closed -> load(log, LOADS));
+    }
+
     private CompletableFuture<Void> load(Log log, int times) {
         return load(log.topic())
                 .thenCompose(topic -> awaitReplay(topic, log).thenRun(() -> {}))
