@@ -275,7 +275,7 @@ class BrokerOperatorIT {
     }
 
     private HttpResponse<String> http(String url) {
-        return send(HttpRequest.newBuilder(URI.create(url)));
+        return send(HttpRequest.newBuilder(URI.create(url)).header("Authorization", "Bearer " + TOKEN));
     }
 
     private JsonNode get(String url) throws Exception {

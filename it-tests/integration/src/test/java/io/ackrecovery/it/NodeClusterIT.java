@@ -149,6 +149,10 @@ class NodeClusterIT {
     private void seesAllOnTheDashboard() throws Exception {
         browser.show(1280, 800, false);
         browser.open(uri("").toString());
+        Pause.until(() -> browser.script("return document.getElementById('token-dialog').open")
+                .asBoolean());
+        browser.type("#token", TOKEN);
+        browser.press("\uE007");
         Pause.until(() -> browser.text("#nodes").contains(address(2)));
         assertThat(browser.text("#nodes")).contains("this node, governor");
         Pause.until(() -> browser.text("#count").equals("5 recoveries"));
@@ -162,10 +166,6 @@ class NodeClusterIT {
         assertThat(browser.text(".scroll .row .address")).isEqualTo(address(1));
         browser.click(".scroll .row");
         browser.click("#retry");
-        Pause.until(() -> browser.script("return document.getElementById('token-dialog').open")
-                .asBoolean());
-        browser.type("#token", TOKEN);
-        browser.press("\uE007");
         Pause.until(() -> browser.text("#message").contains("Accepted"));
         browser.press("\uE00C");
     }
@@ -173,7 +173,7 @@ class NodeClusterIT {
     private void seesTheSilentNodeOnTheDashboard() throws Exception {
         Pause.until(() -> browser.text("#nodes [data-state=unresponsive]").contains("did not answer"));
         Pause.until(() -> browser.text("#count").equals("1 of 12 recoveries"));
-        assertThat(browser.consoleMessages()).allMatch(line -> line.contains("/retry") && line.contains("401"));
+        assertThat(browser.consoleMessages()).allMatch(line -> line.contains("401"));
     }
 
     /** Starts a node with logs that are named after it. The first log has a malformed entry. */
@@ -227,8 +227,11 @@ class NodeClusterIT {
     /** Requests a path from the first node. */
     private JsonNode json(String path) {
         try {
-            HttpResponse<String> answer =
-                    http.send(HttpRequest.newBuilder(uri(path)).build(), BodyHandlers.ofString());
+            HttpResponse<String> answer = http.send(
+                    HttpRequest.newBuilder(uri(path))
+                            .header("Authorization", "Bearer " + TOKEN)
+                            .build(),
+                    BodyHandlers.ofString());
             return new ObjectMapper().readTree(answer.body());
         } catch (Exception broken) {
             throw new AssertionError(broken);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class NodeProcessIT {
 
-    private static final Pattern TOKEN = Pattern.compile("The token for commands is ([0-9a-f]{32})");
+    private static final Pattern TOKEN = Pattern.compile("The token is ([0-9a-f]{32})");
     private static final Duration SHUTDOWN_LIMIT = Duration.ofSeconds(5);
 
     private final HttpClient http = HttpClient.newHttpClient();
@@ -45,9 +45,11 @@ class NodeProcessIT {
             String url = node.awaitDashboard();
             assertThat(url).startsWith("http://127.0.0.1:");
             String token = node.awaitOut(TOKEN);
-            Pause.until(() -> get(url + "/api/v1/recoveries?phase=stopped").contains("\"stopped\":3"));
-            assertThat(get(url + "/ready")).isEqualTo("{\"status\":\"ready\"}");
-            assertThat(get(url + "/metrics"))
+            Pause.until(
+                    () -> get(url + "/api/v1/recoveries?phase=stopped", token).contains("\"stopped\":3"));
+            assertThat(get(url + "/ready", "none")).isEqualTo("{\"status\":\"ready\"}");
+            assertThat(get(url + "/api/v1/recoveries", "none")).contains("invalid token");
+            assertThat(get(url + "/metrics", token))
                     .contains(
                             "ack_recovery_recoveries{ack_recovery_kind=\"subscription\",ack_recovery_phase=\"stopped\"} 3.0");
             String store = url
@@ -98,8 +100,12 @@ class NodeProcessIT {
         }
     }
 
-    private String get(String url) throws Exception {
-        return http.send(HttpRequest.newBuilder(URI.create(url)).build(), BodyHandlers.ofString())
+    private String get(String url, String token) throws Exception {
+        return http.send(
+                        HttpRequest.newBuilder(URI.create(url))
+                                .header("Authorization", "Bearer " + token)
+                                .build(),
+                        BodyHandlers.ofString())
                 .body();
     }
 

@@ -75,7 +75,7 @@ public final class NodeCommand implements Callable<Integer> {
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
-            description = "File whose first line is the token for retry, skip and close.")
+            description = "File whose first line is the token that reads and commands need.")
     private Path tokenFile;
 
     @Option(names = "--embedded", description = "Watch damaged logs on embedded bookies instead of a Pulsar cluster.")
@@ -158,7 +158,7 @@ public final class NodeCommand implements Callable<Integer> {
                     () -> CompletableFuture.completedFuture(demo.names()),
                     log -> new PendingAckRecovery(log, new PacedTarget(BATCH_DELAY)),
                     demo::subscription);
-            return serve(loaded, watched, tokenFile == null ? "The token for commands is " + token : "");
+            return serve(loaded, watched, tokenFile == null ? "The token is " + token : "");
         }
     }
 

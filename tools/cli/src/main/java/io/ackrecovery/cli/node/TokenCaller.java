@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A client of a node's own port. Commands need the token; reads need it too unless the server binds a loopback address.
+ * A client of a node's own port. If the node has a token, reads and commands need it. Without one, it takes no command.
  *
  * @param host the Host header; may be null
  * @param authorization the Authorization header; may be null
@@ -29,7 +29,7 @@ record TokenCaller(ServerSettings settings, String name, String host, String aut
         if (need == Need.COMMAND && settings.token().isEmpty()) {
             return refused(Answer.error(403, "commands are disabled because ack-recovery.http.token is not set"));
         }
-        boolean needsToken = need == Need.COMMAND || need == Need.READ && !settings.isLoopback();
+        boolean needsToken = need != Need.NOTHING && !settings.token().isEmpty();
         return needsToken && !hasToken()
                 ? refused(Answer.error(401, "missing or invalid token: send it as Authorization: Bearer TOKEN")
                         .with("WWW-Authenticate", "Bearer realm=\"ack-recovery\""))

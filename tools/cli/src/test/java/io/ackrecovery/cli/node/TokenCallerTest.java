@@ -45,18 +45,25 @@ class TokenCallerTest {
         assertThat(refusal.text()).doesNotContain(TOKEN);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"0.0.0.0", "127.0.0.1", "::1"})
+    void readsNeedTheTokenOnEveryAddress(String address) {
+        ServerSettings open = settings(address, TOKEN);
+        assertThat(refusal(open, Need.READ, "localhost", null).status()).isEqualTo(401);
+        assertThat(refusal(open, Need.READ, "localhost", RIGHT)).isNull();
+        assertThat(refusal(open, Need.NOTHING, "localhost", null)).isNull();
+    }
+
     @Test
-    void readsNeedTokenOnPublicAddress() {
-        ServerSettings open = settings("0.0.0.0", TOKEN);
-        assertThat(refusal(open, Need.READ, "node-1", null).status()).isEqualTo(401);
-        assertThat(refusal(open, Need.READ, "node-1", RIGHT)).isNull();
-        assertThat(refusal(open, Need.NOTHING, "node-1", null)).isNull();
+    void acceptsAnyHostHeaderOnPublicAddress() {
+        assertThat(refusal(settings("0.0.0.0", TOKEN), Need.READ, "node-1", RIGHT))
+                .isNull();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"localhost", "LOCALHOST:8970", "127.0.0.1", "127.0.0.1:1", "[::1]:8970", "[::1]"})
     void acceptsLocalHostHeader(String host) {
-        assertThat(refusal(LOCAL, Need.READ, host, null)).isNull();
+        assertThat(refusal(LOCAL, Need.READ, host, RIGHT)).isNull();
     }
 
     @ParameterizedTest
