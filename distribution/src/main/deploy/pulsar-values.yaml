@@ -56,8 +56,6 @@ broker:
       value: ack-recovery
     - name: PULSAR_PREFIX_narExtractionDirectory
       value: ./unpacked
-    - name: PULSAR_PREFIX_ackRecoveryAccessReads
-      value: authorized
 
 toolset:
   initContainers:

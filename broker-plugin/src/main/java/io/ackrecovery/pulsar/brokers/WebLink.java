@@ -14,7 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.ServiceConfiguration;
@@ -30,7 +29,7 @@ public final class WebLink implements BrokerLink, AutoCloseable {
     private final PulsarService broker;
     private final GatherSettings settings;
     private final String apiBase;
-    private final BooleanSupplier authorizesReads;
+    private final boolean hasClusterTls;
     private final BrokerDirectory directory;
     private final WebClient client;
 
@@ -38,11 +37,11 @@ public final class WebLink implements BrokerLink, AutoCloseable {
     private final Map<String, String> urls = new ConcurrentHashMap<>();
 
     /** Starts no thread and opens no connection before the first request to another broker. */
-    public WebLink(PulsarService broker, GatherSettings settings, String apiBase, BooleanSupplier authorizesReads) {
+    public WebLink(PulsarService broker, GatherSettings settings, String apiBase, boolean hasClusterTls) {
         this.broker = broker;
         this.settings = settings;
         this.apiBase = apiBase;
-        this.authorizesReads = authorizesReads;
+        this.hasClusterTls = hasClusterTls;
         directory = new BrokerDirectory(broker.getLocalMetadataStore());
         client = new WebClient(() -> StockInternals.adminBuilder(broker), settings);
     }
@@ -67,8 +66,8 @@ public final class WebLink implements BrokerLink, AutoCloseable {
     }
 
     @Override
-    public boolean authorizesReads() {
-        return authorizesReads.getAsBoolean();
+    public boolean hasClusterTls() {
+        return hasClusterTls;
     }
 
     @Override

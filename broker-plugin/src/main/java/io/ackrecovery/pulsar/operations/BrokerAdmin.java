@@ -87,7 +87,7 @@ final class BrokerAdmin {
                 broker,
                 settings.gather(),
                 API_BASE,
-                () -> settings.access().authorizesReads(broker.getConfiguration()));
+                !settings.cluster().tls().keyStore().isEmpty());
         atEnd(replay, link::close);
         watchLastSteps(replay);
         Hanging hanging =

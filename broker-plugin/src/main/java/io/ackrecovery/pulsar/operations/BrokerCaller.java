@@ -24,7 +24,7 @@ import org.apache.pulsar.common.policies.data.TopicOperation;
 /**
  * A client of the broker's web port, which has authenticated it. The rules are those of Pulsar's own admin API, also for requests that
  * Pulsar's proxy forwards: a command needs a superuser if authorization is enabled.
- * For reads, see {@link AccessSettings}.
+ * A role can then read the topics whose statistics Pulsar shows it; all else needs a superuser or a monitoring role.
  */
 record BrokerCaller(
         PulsarService broker,
@@ -86,7 +86,8 @@ record BrokerCaller(
     /** As for Pulsar's own rights, both the proxy and the original principal need this one. */
     @Override
     public CompletionStage<Boolean> mayReadAll() {
-        if (!access.authorizesReads(broker.getConfiguration())) {
+        ServiceConfiguration conf = broker.getConfiguration();
+        if (!conf.isAuthenticationEnabled() || !conf.isAuthorizationEnabled()) {
             return CompletableFuture.completedStage(true);
         }
         String role = authentication.getClientRole();

@@ -96,7 +96,6 @@ public record BrokerSettings(
                 && BooleanUtils.toBoolean(batchesEnabled.toString().trim());
         BrokerSettings settings =
                 read(brokerConf, batchReads, clientTimeout, Duration.ofMillis(speculativeAfter), warnings);
-        settings.access().warning(conf).ifPresent(warnings);
         if (conf.isLazyCursorRecovery()) {
             warnings.accept("lazyCursorRecovery=true lets Pulsar confirm a commit or abort that has not reached a"
                     + " subscription, also without the plug-in: set it to false;"

@@ -90,17 +90,17 @@ class ActiveFeaturesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true,'',1", "true,any-role,0", "true,Authorized,0", "false,'',0"})
-    void aBrokerWithAuthorizationWarnsUntilItsReadsAreChosen(boolean authorizes, String reads, int count) {
+    @ValueSource(strings = {"", "authorized", "Authorized"})
+    void theOnlyRuleForReadsNeedsNoLine(String reads) {
         conf.setAuthenticationEnabled(true);
-        conf.setAuthorizationEnabled(authorizes);
+        conf.setAuthorizationEnabled(true);
         conf.getProperties().setProperty("additionalServlets", "ack-recovery");
         conf.getProperties().setProperty("ackRecoveryAccessReads", reads);
         List<String> warnings = new ArrayList<>();
 
         new ActiveFeatures().apply(conf, warnings::add);
 
-        assertThat(warnings).hasSize(count).allMatch(line -> line.contains("set ackRecoveryAccessReads=authorized"));
+        assertThat(warnings).isEmpty();
     }
 
     @Test
@@ -113,10 +113,12 @@ class ActiveFeaturesTest {
         assertThat(warnings).singleElement().asString().contains("lazyCursorRecovery=true", "set it to false");
     }
 
-    @Test
-    void aMisspeltRuleForReadsIsAnError() {
-        assertThatThrownBy(() -> with("ackRecoveryAccessReads", "authorised"))
-                .hasMessageContainingAll("ackRecoveryAccessReads", "authorized or any-role");
+    @ParameterizedTest
+    @ValueSource(strings = {"authorised", "any-role"})
+    void anotherRuleForReadsIsAnError(String rule) {
+        assertThatThrownBy(() -> with("ackRecoveryAccessReads", rule))
+                .hasMessageContainingAll(
+                        "ackRecoveryAccessReads", "remove the line", "ackRecoveryAccessMonitoringRoles");
     }
 
     @ParameterizedTest

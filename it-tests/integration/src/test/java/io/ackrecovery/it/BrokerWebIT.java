@@ -136,6 +136,7 @@ class BrokerWebIT {
         BrokerCluster.serveApi(conf);
         conf.getProperties().putAll(Roles.settings());
         FieldParser.update(Roles.settings(), conf);
+        conf.getProperties().setProperty("ackRecoveryAccessMonitoringRoles", READER);
     }
 
     /** Also loads the topic's subscriptions. */

@@ -49,6 +49,7 @@ class AnyBrokerIT {
     static void start(@TempDir Path folder) throws Exception {
         brokers = new SecuredBrokers(folder, 1, conf -> {
             HangingResource.configure(conf);
+            conf.getProperties().setProperty("ackRecoveryAccessMonitoringRoles", Roles.READER);
             conf.getProperties().setProperty("ackRecoveryGatherMaxAnswerBytes", String.valueOf(MAX_ANSWER_BYTES));
         });
         first = brokers.first().broker();

@@ -88,6 +88,7 @@ class DiagnoseIT {
         AtomicBoolean isSecond = new AtomicBoolean();
         brokers = new SecuredBrokers(folder, 1, conf -> {
             conf.getProperties().setProperty("ackRecoveryBrokerReplayOnly", String.valueOf(isSecond.getAndSet(true)));
+            conf.getProperties().setProperty("ackRecoveryAccessMonitoringRoles", Roles.READER);
             // The check would load the coordinator, and this guard would end what a test has left in it.
             conf.getProperties().setProperty("ackRecoveryHangingInterval", "1h");
             conf.getProperties().setProperty("ackRecoveryBrokerDisabledGuards", "given-up-end");

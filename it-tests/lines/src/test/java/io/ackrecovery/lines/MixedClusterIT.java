@@ -11,9 +11,11 @@ import io.ackrecovery.it.support.FreePort;
 import io.ackrecovery.it.support.JavaProcess;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.PluginFiles;
+import io.ackrecovery.it.support.Roles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.net.URLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -29,8 +32,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A broker with an earlier release and one with this build share a cluster, with the trust store that the manual of 1.4.0
- * describes. The property names a folder of {@code .ci/releases.sh}.
+ * A broker with an earlier release and one with this build share a cluster. Both authorize their clients, and the trust
+ * store is the one that the manual of 1.4.0 describes. The property names a folder of {@code .ci/releases.sh}.
  */
 @EnabledIfSystemProperty(named = "ackrecovery.it.release", matches = ".+")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
@@ -46,6 +49,12 @@ class MixedClusterIT {
     @AutoClose
     private BrokerCluster cluster;
 
+    @BeforeEach
+    void startCluster() throws Exception {
+        cluster = new BrokerCluster();
+        cluster.run(BrokerCluster.STOCK).close();
+    }
+
     @AfterEach
     void stop() {
         processes.forEach(JavaProcess::close);
@@ -53,12 +62,8 @@ class MixedClusterIT {
 
     @Test
     void eachVersionJoinsTheOtherAndGetsALeaseFromIt() throws Exception {
-        cluster = new BrokerCluster();
-        cluster.run(BrokerCluster.STOCK).close();
-        Broker released = install("released");
-        PluginFiles.released(Path.of(System.getProperty("ackrecovery.it.release")))
-                .install(released.home());
-        Broker current = install("current", "ackRecoverySupervisorPaceRetries=true");
+        Broker released = installRelease(withTls("released"));
+        Broker current = install("current", withTls("current"), "ackRecoverySupervisorPaceRetries=true");
 
         JavaProcess first = start(released);
         String oldGovernor = awaitLeases(released);
@@ -72,9 +77,48 @@ class MixedClusterIT {
         assertThat(awaitLeases(released, current)).isNotEqualTo(oldGovernor);
     }
 
-    private Broker install(String name, String... settings) throws Exception {
+    @Test
+    void withoutTlsTheVersionsReachEachOtherOnlyAtTheirWebPorts() throws Exception {
+        Broker released = installRelease(withoutTls());
+        Broker current = install("current", withoutTls());
+        JavaProcess first = start(released);
+        awaitLeases(released);
+        start(current);
+
+        Pause.until(() -> view(current).path("state").asText().equals("joined"));
+        assertThat(view(current).get("governor")).isEqualTo(view(released).get("governor"));
+        for (Broker broker : List.of(released, current)) {
+            assertThat(read(broker, "recoveries?scope=brokers").get("answered")).hasSize(2);
+            assertThat(view(broker).get("nodes")).hasSize(1);
+            assertThat(view(broker).get("unresponsive")).hasSize(1);
+        }
+
+        first.signal("TERM");
+        first.awaitExit();
+        Broker upgraded = install("upgraded", withoutTls());
+        start(upgraded);
+        awaitLeases(current, upgraded);
+    }
+
+    private List<String> withTls(String name) throws Exception {
         ClusterCertificates certificates = new ClusterCertificates(folder);
-        List<String> lines = new ArrayList<>(certificates.brokerConf(certificates.selfSigned(name)));
+        return certificates.brokerConf(certificates.selfSigned(name));
+    }
+
+    private static List<String> withoutTls() {
+        return List.of("ackRecoveryClusterEnabled=true", "ackRecoveryClusterPort=" + FreePort.take());
+    }
+
+    private Broker installRelease(List<String> node) throws Exception {
+        Broker released = install("released", node, "ackRecoveryAccessReads=authorized");
+        PluginFiles.released(Path.of(System.getProperty("ackrecovery.it.release")))
+                .install(released.home());
+        return released;
+    }
+
+    private Broker install(String name, List<String> node, String... settings) throws Exception {
+        List<String> lines = new ArrayList<>(node);
+        Roles.settings().forEach((key, value) -> lines.add(key + "=" + value));
         lines.add("transactionPendingAckStoreProviderClassName=" + BrokerCluster.OURS);
         lines.add("additionalServlets=ack-recovery");
         lines.add("additionalServletDirectory=brokerAdditionalServlet");
@@ -105,8 +149,14 @@ class MixedClusterIT {
     }
 
     private static JsonNode view(Broker broker) throws IOException {
-        URI uri = URI.create("http://127.0.0.1:" + broker.webPort() + "/admin/v3/ack-recovery/api/v1/cluster");
-        try (InputStream body = uri.toURL().openStream()) {
+        return read(broker, "cluster");
+    }
+
+    private static JsonNode read(Broker broker, String path) throws IOException {
+        URI uri = URI.create("http://127.0.0.1:" + broker.webPort() + "/admin/v3/ack-recovery/api/v1/" + path);
+        URLConnection request = uri.toURL().openConnection();
+        request.setRequestProperty("Authorization", "Bearer " + Roles.token(Roles.ADMIN));
+        try (InputStream body = request.getInputStream()) {
             return new ObjectMapper().readTree(body);
         }
     }

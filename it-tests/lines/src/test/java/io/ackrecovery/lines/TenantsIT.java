@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What each role can read. Requests go to the first broker, and the second owns the tenant {@code shop}. */
+/** What each role can read by default. Requests go to the first broker, and the second owns the tenant {@code shop}. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 class TenantsIT {
 
@@ -83,6 +83,7 @@ class TenantsIT {
             Map.entry("history", Rule.MONITORING),
             Map.entry("events", Rule.MONITORING),
             Map.entry("cluster", Rule.MONITORING),
+            Map.entry("cluster/node", Rule.MONITORING),
             Map.entry("brokers", Rule.MONITORING),
             Map.entry("hanging", Rule.MONITORING),
             Map.entry("hanging/now", Rule.MONITORING),
@@ -96,7 +97,6 @@ class TenantsIT {
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
         brokers = new SecuredBrokers(folder, 1, conf -> {
-            conf.getProperties().setProperty("ackRecoveryAccessReads", "authorized");
             conf.getProperties().setProperty("ackRecoveryAccessMonitoringRoles", "other, " + MONITOR);
             conf.getProperties().setProperty("ackRecoveryClusterEnabled", "true");
             conf.getProperties().setProperty("ackRecoveryClusterPort", "0");

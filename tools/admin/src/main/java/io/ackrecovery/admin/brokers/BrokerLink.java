@@ -20,8 +20,11 @@ public interface BrokerLink {
 
     /** Whether a role can read only the topics for which it is authorized. */
     default boolean authorizesReads() {
-        return false;
+        return checks() == Checks.AUTHORIZATION;
     }
+
+    /** Whether only nodes with a certificate can join the cluster. */
+    boolean hasClusterTls();
 
     /** The ids of the brokers in Pulsar's list. */
     CompletionStage<List<String>> running();

@@ -36,20 +36,14 @@ public record Forwarding(String broker, Request request, Optional<Origin> origin
     private static final String CHECKS = "x-checks";
     private static final List<String> RESERVED = List.of(TO, PATH, CALLER, CHECKS, "scope", "node", "broker");
 
-    /** A second value of {@link #CHECKS}, which earlier versions ignore. They would refuse another parameter. */
+    /** A second value of {@link #CHECKS}, without which a broker that authorizes answers no read. */
     private static final String READS = "reads";
 
     /** The longest name of a caller. It leaves room for the sender in a line of the audit log. */
     private static final int MAX_CALLER = 256;
 
     /** What the sender says about its caller. It can only reduce the sender's own rights. */
-    public record Origin(String caller, Checks checks, boolean authorizesReads) {
-
-        /** The origin of a request from a broker that lets any role read. */
-        public Origin(String caller, Checks checks) {
-            this(caller, checks, false);
-        }
-    }
+    public record Origin(String caller, Checks checks, boolean authorizesReads) {}
 
     /** Empty unless the path addresses a broker. Throws a {@link Refusal} if the request is malformed. */
     public static Optional<Forwarding> parse(Request received) {
@@ -134,8 +128,7 @@ public record Forwarding(String broker, Request request, Optional<Origin> origin
         if (need == Need.READ
                 && here.authorizesReads()
                 && origin.filter(from -> !from.authorizesReads()).isPresent()) {
-            throw new Refusal(
-                    403, "it has ackRecoveryAccessReads=authorized, and the forwarding broker lets any role read");
+            throw new Refusal(403, "it authorizes reads, and the forwarding broker lets any role read");
         }
         Caller sender = request.caller();
         String name = origin.map(from -> from.caller() + " forwarded by ").orElse("") + sender.name();

@@ -31,6 +31,7 @@ final class Api {
 
     private final List<Route> routes;
     private final Optional<Brokers> brokers;
+    private final Optional<AuthorizedPeers> peers;
     private final Duration answerTimeout;
     private final Duration transactionTimeout;
     private final LegacyApi legacy = new LegacyApi();
@@ -61,8 +62,8 @@ final class Api {
             Connector connector,
             EventHub events) {
         brokers = connector.connect(this::route);
-        AdminContext node = brokers.map(others -> AuthorizedPeers.addTo(operations, others.link()))
-                .orElse(operations);
+        peers = brokers.flatMap(others -> operations.peers().map(port -> new AuthorizedPeers(port, others)));
+        AdminContext node = peers.map(others -> others.addTo(operations)).orElse(operations);
         node.peers().ifPresent(others -> others.answer(new LocalRecoveries(node)::answerNode));
         routes = Routes.of(settings, node, new HangingRequests(hanging), diagnoses, repairs, brokers, events);
         answerTimeout = settings.answerTimeout();
@@ -79,10 +80,14 @@ final class Api {
         }
         Duration own = ownTimeout(forwarding.map(Forwarding::request).orElse(request));
         return brokers.map(Brokers::link)
-                .filter(link ->
-                        forwarding.map(named -> named.leaves(link)).orElseGet(() -> Routes.asksBrokers(request)))
+                .filter(link -> forwarding.map(named -> named.leaves(link)).orElseGet(() -> mayAskBrokers(request)))
                 .map(link -> own.plus(link.settings().timeout().multipliedBy(WAITS_FOR_BROKERS)))
                 .orElse(own);
+    }
+
+    private boolean mayAskBrokers(Request request) {
+        return Routes.asksBrokers(request)
+                || peers.filter(AuthorizedPeers::usesWebPorts).isPresent();
     }
 
     /** A command for a transaction loads topics and reads logs, which takes longer than an answer of the supervisor. */

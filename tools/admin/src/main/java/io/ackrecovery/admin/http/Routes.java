@@ -103,6 +103,7 @@ final class Routes {
                                 .nodes(
                                         request,
                                         brokers.map(others -> others.link().self())))));
+        routes.add(read("api/v1/cluster/node", (request, none) -> new ClusterRequests(operations).node(request)));
         routes.add(read("api/v1/events", (request, none) -> done(events(request, events))));
         routes.add(command("api/v1/recoveries/retry", scoped(all, GatheredRequests::retryAll, recoveries::retryAll)));
         routes.add(command("api/v1/recoveries/{id}/retry", only(recoveries, Type.retry)));

@@ -9,9 +9,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** Lists the nodes of the cluster; without a cluster, only this node. */
 public final class ClusterRequests {
+    private static final String QUESTION = "question";
+
     private final AdminContext operations;
 
     public ClusterRequests(AdminContext operations) {
@@ -51,6 +54,33 @@ public final class ClusterRequests {
      * @param leased permits of the lease: for first attempts if it limits those, otherwise for retries; 0 without a lease, null if unknown
      */
     record NodeView(String name, boolean self, SummaryView summary, String address, Integer leased) {}
+
+    /**
+     * What this node sends to a broker that asks at its web port.
+     *
+     * @param address null unless joined
+     * @param answer as it would be sent on the cluster's port; null if there is none
+     */
+    record NodeReply(@Nullable String address, @Nullable String answer) {}
+
+    /** Answers a read of another node. Without a question, the reply has only the address. */
+    public CompletionStage<Answer> node(Request request) {
+        request.allowParameters(List.of(QUESTION));
+        String question = request.parameter(QUESTION);
+        if (Json.read(question, RecoveryRequest.class)
+                .filter(asked -> asked.type().isCommand())
+                .isPresent()) {
+            throw new Refusal(400, "this path takes no command; use /api/v1/recoveries/ID/COMMAND");
+        }
+        String address = operations
+                .peers()
+                .flatMap(ClusterPeers::place)
+                .map(ClusterPeers.Place::address)
+                .orElse(null);
+        return new LocalRecoveries(operations)
+                .answerNode(question)
+                .thenApply(answer -> Answer.ok(new NodeReply(address, answer)));
+    }
 
     public CompletionStage<Answer> nodes(Request request) {
         return nodes(request, Optional.empty());

@@ -69,7 +69,7 @@ final class PeerClient {
                 ? LocalRecoveries.NOT_FOUND
                 : Answer.error(
                         503,
-                        "no recovery with this id on the nodes that answered; no answer within " + LIMIT + " from: "
+                        "no recovery with this id on the nodes that answered; no answer from: "
                                 + String.join(", ", new TreeSet<>(found.silent())));
     }
 

@@ -150,9 +150,9 @@ public final class RecoveryRequests {
                         : CompletableFuture.completedStage(answer));
     }
 
-    /** @param node its address; null for this node */
+    /** @param node its address; null for this node. A broker that has not joined lists its recoveries under its id */
     private CompletionStage<Answer> answer(String node, RecoveryRequest request) {
-        if (node == null) {
+        if (node == null || node.equals(operations.name())) {
             return local.answer(request);
         }
         PeerClient client = peers.orElseThrow(PeerClient::notClustered);

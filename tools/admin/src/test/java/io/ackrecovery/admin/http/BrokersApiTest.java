@@ -24,6 +24,7 @@ import io.ackrecovery.supervisor.status.LossPreviews;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +39,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -66,6 +68,7 @@ class BrokersApiTest {
         final Api api;
         Checks checks = Checks.AUTHORIZATION;
         boolean authorizesReads;
+        boolean hasClusterTls = true;
         boolean hangs;
         boolean failsAfterFirstPage;
 
@@ -75,7 +78,7 @@ class BrokersApiTest {
             api = new Api(
                     Settings.read(settings),
                     new AdminContext(
-                            "here",
+                            id,
                             recoveries,
                             new RecoveryFeed(),
                             TestNode.history(),
@@ -113,6 +116,11 @@ class BrokersApiTest {
         }
 
         @Override
+        public boolean hasClusterTls() {
+            return hasClusterTls;
+        }
+
+        @Override
         public CompletionStage<List<String>> running() {
             return listed
                     ? CompletableFuture.completedStage(List.copyOf(brokers.keySet()))
@@ -138,7 +146,11 @@ class BrokersApiTest {
             }
             URI uri = URI.create(target);
             return other.api
-                    .answer(TestRequests.request(method, uri.getPath().substring(1), uri.getQuery(), ""))
+                    .answer(TestRequests.request(
+                            method,
+                            uri.getPath().substring(1),
+                            uri.getQuery(),
+                            new String(body, StandardCharsets.UTF_8)))
                     .thenApply(answer -> {
                         String json = Json.tree(answer.body()).toString();
                         return new BrokerLink.Response(answer.status(), json, json.length());
@@ -297,6 +309,93 @@ class BrokersApiTest {
                 .contains("secret", "0lax");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"page", "find", "preview", "retry", "skip", "close", "commit", "abort"})
+    void withoutTlsThePortOfABrokerWithAuthenticationAnswersNothing(String type) {
+        Broker a = strictBrokers();
+        a.hasClusterTls = false;
+        String question = "{\"type\":\"%s\",\"id\":\"own/n/1\",\"limit\":9,\"from\":\"root\",\"authorizesReads\":true}"
+                .formatted(type);
+
+        for (Checks checks : List.of(Checks.AUTHENTICATION, Checks.AUTHORIZATION)) {
+            a.checks = checks;
+            assertThat(askOnPort("a", question).values()).allMatch(answer -> answer.contains("the cluster has no TLS"));
+        }
+        a.checks = Checks.NONE;
+        assertThat(askOnPort("a", question).values()).singleElement().asString().doesNotContain("TLS");
+    }
+
+    private Map<String, String> askOnPort(String node, String question) {
+        return cluster.orElseThrow()
+                .at("stranger")
+                .ask(node, question)
+                .toCompletableFuture()
+                .join()
+                .answers();
+    }
+
+    @Test
+    void withoutTlsTheWebPortsGiveTheSameAnswers() {
+        Broker a = strictBrokers();
+        List<String> requests = List.of(
+                "cluster?",
+                "recoveries?scope=cluster",
+                "recoveries?scope=cluster&limit=2&after=own/n/2",
+                "recoveries/only?",
+                "recoveries/only?node=b",
+                "recoveries/only?node=x",
+                "recoveries/only/preview?",
+                "recoveries/twice?",
+                "recoveries/none?");
+        Stream.of("only", "twice").forEach(id -> brokers.get("b").recoveries.add(id, RecoveryPhase.STOPPED));
+        brokers.get("c").recoveries.add("twice", RecoveryPhase.STOPPED);
+        Function<String, String> read = request ->
+                a.get(request.split("[?]")[0], request.split("[?]", 2)[1]).toString();
+        List<String> overPort = requests.stream().map(read).toList();
+        assertThat(sent).isEmpty();
+
+        brokers.values().forEach(broker -> broker.hasClusterTls = false);
+        cluster.orElseThrow().nodes.replaceAll((node, answers) -> question -> {
+            throw new AssertionError("sent on the cluster's port: " + question);
+        });
+
+        assertThat(requests.stream().map(read)).containsExactlyElementsOf(overPort);
+        assertThat(a.ask("GET", "recoveries/only", "node=c").join().status()).isEqualTo(404);
+        assertThat(brokers.get("c")
+                        .ask("POST", "recoveries/only/retry", "node=b")
+                        .join()
+                        .status())
+                .isEqualTo(202);
+        assertThat(a.ask("POST", "recoveries/only/close", "").join().status()).isEqualTo(202);
+    }
+
+    @Test
+    void aReadOfAnotherNodeCarriesNoCommand() {
+        assertThat(new Broker("a", 1)
+                        .ask("GET", "cluster/node", "question={\"type\":\"retry\",\"id\":\"0a\"}")
+                        .join()
+                        .status())
+                .isEqualTo(400);
+    }
+
+    @Test
+    void aBrokerThatHasNotJoinedServesItsOwnRecoveriesAndNamesTheOthers() {
+        cluster = Optional.of(new ScriptedPeers());
+        cluster.get().disconnected = true;
+        Broker a = new Broker("a", 1);
+        assertThat(a.get("recoveries", "scope=cluster").get("unresponsive")).isEmpty();
+        assertThat(a.ask("GET", "recoveries/none", "").join().status()).isEqualTo(404);
+        new Broker("b", 1);
+
+        JsonNode page = a.get("recoveries", "scope=cluster");
+
+        assertThat(page.findValuesAsText("node")).containsExactly("a");
+        assertThat(page.get("unresponsive")).extracting(JsonNode::asText).containsExactly("b");
+        cluster.get().disconnected = false;
+        assertThat(a.ask("POST", "recoveries/0a/retry", "node=a").join().status())
+                .isEqualTo(202);
+    }
+
     @Test
     void theAnswersForTenantsAndOperatorsFitTheDescription() {
         Broker a = strictBrokers();
@@ -424,7 +523,7 @@ class BrokersApiTest {
         strict.authorizesReads = true;
 
         assertThat(open.get("recoveries", "scope=brokers").at("/missing/b").asText())
-                .contains("ackRecoveryAccessReads=authorized");
+                .contains("lets any role read");
         assertThat(strict.get("recoveries", "scope=brokers").path("recoveries")).hasSize(2);
 
         open.authorizesReads = true;
