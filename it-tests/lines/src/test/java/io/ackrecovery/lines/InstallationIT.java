@@ -99,6 +99,7 @@ class InstallationIT {
                         "additionalServlets is empty: delete the line",
                         "managedLedgerDefaultAckQuorum",
                         "warning  pulsar-admin would not start",
+                        "with kafka in messagingProtocols, except for topics with stored skips or losses",
                         "warning  ackRecoveryBrokerReplayOnly=true turns off the guards")
                 .isEqualTo(checkOfBrokerArchive(2));
     }
