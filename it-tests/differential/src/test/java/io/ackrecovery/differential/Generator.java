@@ -112,12 +112,12 @@ final class Generator {
     }
 
     private Sequence generate() {
+        if (has(Feature.SEEK_THEN_KILL)) {
+            seekThenKill();
+        }
         for (int loads = random.nextInt(1, 4); loads > 0; loads--) {
             work();
             interrupt();
-        }
-        if (has(Feature.SEEK_THEN_KILL) && canKill()) {
-            seekThenKill();
         }
         open.addAll(abandoned);
         endOpen();
@@ -169,13 +169,13 @@ final class Generator {
 
     /**
      * The seek goes into a list whose transaction was open at an unload. If its first entry has expired, a stock replay
-     * drops the list, and so leaves the seek alone.
+     * drops the list, and so leaves the seek alone. This comes first: later, stock is often wrong about these entries
+     * already, and then no reference.
      */
     private void seekThenKill() {
-        endOpen();
-        Messages free = model.free().within(topic.partitions().get(partition()));
-        List<Messages> entries =
-                topic.entriesOf(free.minus(topic.parts(free))).stream().limit(4).toList();
+        List<Messages> entries = topic.entriesOf(topic.partitions().get(partition())).stream()
+                .limit(3)
+                .toList();
         if (entries.size() < 2) {
             return;
         }
@@ -188,6 +188,7 @@ final class Generator {
         add(new End(transaction, Ending.COMMIT));
         add(new Seek(entries.get(1).first(), seeker()));
         add(kill());
+        add(new Receive());
     }
 
     private void endOpen() {
@@ -260,7 +261,7 @@ final class Generator {
     }
 
     private Operation reload() {
-        if (has(Feature.KILL) && canKill() && random.nextInt(4) > 0) {
+        if (has(Feature.KILL) && !onStock && kills < MAX_KILLS && random.nextInt(4) > 0) {
             return kill();
         }
         if (has(Feature.RETURN_TO_STOCK) && !onStock) {
@@ -268,10 +269,6 @@ final class Generator {
             return new ReturnToStock();
         }
         return new Unload();
-    }
-
-    private boolean canKill() {
-        return !onStock && kills < MAX_KILLS;
     }
 
     private Operation kill() {
