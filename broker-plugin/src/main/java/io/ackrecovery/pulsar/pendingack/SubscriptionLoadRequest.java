@@ -293,6 +293,9 @@ final class SubscriptionLoadRequest implements LoadRequest {
     /** Ends the load and closes the log, even if the log's actor has ended or does not answer. Never fails. */
     CompletableFuture<Void> closeAsync() {
         isClosing = true;
+        if (!isHandedOver) {
+            FailedDeletion.watchIfClosed(subscription);
+        }
         return replay == null ? unload() : endCheckpoints().thenCompose(removed -> unload());
     }
 
