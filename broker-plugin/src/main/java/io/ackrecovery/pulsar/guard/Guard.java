@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.guard;
 
+import io.ackrecovery.pulsar.compat.Compatibility;
 import io.ackrecovery.pulsar.compat.Feature;
 import io.ackrecovery.pulsar.compat.Provider;
 import java.util.Collections;
@@ -24,8 +25,8 @@ public enum Guard {
     GIVEN_UP_END;
 
     /**
-     * All guards except those with these names, in any letter case, the guards that need a named guard, and those
-     * whose defect Pulsar has fixed.
+     * All guards except those with these names, in any letter case, the guards that need a named guard, those
+     * whose defect Pulsar has fixed, and those for which it lacks a member.
      *
      * @throws IllegalArgumentException if a name is unknown
      */
@@ -33,6 +34,9 @@ public enum Guard {
         Set<Guard> guards = EnumSet.allOf(Guard.class);
         names.forEach(name -> guards.remove(named(name)));
         guards.removeIf(Guard::isFixedInPulsar);
+        if (!Compatibility.ofBroker().supports(Feature.GIVEN_UP_END)) {
+            guards.remove(GIVEN_UP_END);
+        }
         if (!guards.contains(REPEATED_END)) {
             guards.removeIf(Guard::needsRepeatedEnd);
         }

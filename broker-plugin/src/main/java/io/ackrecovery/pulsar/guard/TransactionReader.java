@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.guard;
 
+import io.ackrecovery.pulsar.compat.StockInternals;
 import java.lang.StackWalker.StackFrame;
 import org.apache.pulsar.broker.TransactionMetadataStoreService;
 
@@ -25,7 +26,7 @@ enum TransactionReader {
                         .dropWhile(TransactionReader::isRead)
                         .findFirst())
                 .filter(caller -> caller.getClassName().equals(TransactionMetadataStoreService.class.getName()))
-                .map(caller -> caller.getMethodName().equals("endTxnInTransactionBuffer") ? ATTEMPT : CHECK)
+                .map(caller -> caller.getMethodName().equals(StockInternals.endAttemptMethod()) ? ATTEMPT : CHECK)
                 .orElse(QUERY);
     }
 

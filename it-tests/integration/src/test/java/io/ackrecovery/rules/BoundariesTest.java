@@ -9,6 +9,8 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.core.importer.Locations;
@@ -18,6 +20,8 @@ import com.tngtech.archunit.junit.LocationProvider;
 import com.tngtech.archunit.lang.ArchRule;
 import io.ackrecovery.log.bookkeeper.ManagedLedgerLog;
 import io.ackrecovery.store.record.MalformedRecord;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.HashSet;
 import java.util.Random;
 import java.util.Set;
@@ -28,6 +32,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.Condition;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Checks the dependencies between modules, and that actors and callbacks neither block nor read the system clock. */
 @AnalyzeClasses(
@@ -226,6 +232,30 @@ class BoundariesTest {
             .doNotHaveFullyQualifiedName("io.ackrecovery.supervisor.policy.Ticker")
             .should()
             .accessTargetWhere(readsClockOrRandom());
+
+    @ArchTest
+    static void eachUseOfTheWallClockIsListed(JavaClasses classes) throws IOException {
+        String listed = Files.readAllLines(Project.ROOT.resolve("docs/development/clocks.md")).stream()
+                .filter(line -> line.startsWith("| `"))
+                .map(row -> row.substring(0, row.indexOf('|', 1)))
+                .collect(Collectors.joining());
+        noClasses()
+                .that(DescribedPredicate.<JavaClass>describe(
+                        "are not in the table of docs/development/clocks.md",
+                        type -> !listed.contains("`" + type.getName().replaceAll(".*\\.|\\$.*", "") + "`")))
+                .should()
+                .accessTargetWhere(readsWallClock())
+                .check(classes);
+    }
+
+    private static DescribedPredicate<JavaAccess<?>> readsWallClock() {
+        Pattern reads = Pattern.compile("java.lang.System.currentTimeMillis|java.time.\\w+.now"
+                + "|java.time.(InstantSource|Clock).(millis|instant)|.*\\.Clocks.(wall|wallOf|now|at)");
+        return DescribedPredicate.describe(
+                "read the wall clock",
+                access -> reads.matcher(access.getTargetOwner().getName() + "." + access.getName())
+                        .matches());
+    }
 
     private static DescribedPredicate<JavaAccess<?>> blocks() {
         Set<String> waits =

@@ -118,6 +118,31 @@ class MissingMemberIT {
     }
 
     @Test
+    void aGuardIsOffWithoutTheMethodThatItLooksFor(@TempDir Path home) throws Exception {
+        install(home, cluster);
+        rename("endTxnInTransactionBuffer", home.resolve("lib/renamed.jar"));
+
+        assertThat(check(home))
+                .noneMatch(line -> line.startsWith("ack-recovery-check error"))
+                .anyMatch(line -> line.matches(".* warning No guard given-up-end, .*endTxnInTransactionBuffer.*"))
+                .filteredOn(line -> line.contains("guards="))
+                .singleElement()
+                .asString()
+                .doesNotContain("given-up-end");
+        try (JavaProcess broker = JavaProcess.broker(home)) {
+            broker.awaitReady();
+            useEachLog();
+            assertThat(broker.newOut().lines())
+                    .filteredOn(line -> line.contains(OFF))
+                    .singleElement()
+                    .asString()
+                    .contains("guard given-up-end");
+            broker.signal("TERM");
+            broker.awaitExit();
+        }
+    }
+
+    @Test
     void twoProvidersRunWithoutAMemberOfTheThird(@TempDir Path home) throws Exception {
         // Pulsar's own buffer would read the other cluster's damaged topic forever, on a shared thread.
         try (BrokerCluster healthy = new BrokerCluster()) {
