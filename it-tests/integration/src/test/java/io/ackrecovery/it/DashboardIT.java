@@ -60,6 +60,7 @@ class DashboardIT {
                 browser.show(1280, 800, false);
                 browser.open("http://127.0.0.1:" + node.address().getPort() + "/");
 
+                entersTheToken(browser);
                 seesTheOutage(browser);
                 demo.startBookies();
                 seesTheEndOfTheOutage(browser);
@@ -71,9 +72,17 @@ class DashboardIT {
                 checksOtherScreenSizes(browser);
                 scrollsThroughTheRowsWithThePage(browser);
                 assertThat(browser.consoleMessages())
-                        .allMatch(line -> line.contains("/retry - Failed to load") && line.contains("401"));
+                        .allMatch(line -> line.contains("Failed to load") && line.contains("401"));
             }
         }
+    }
+
+    private static void entersTheToken(Browser browser) throws Exception {
+        Pause.until(() -> isTokenRequested(browser));
+        assertAccessible(browser);
+        browser.press("not-the-token-at-all" + ENTER);
+        Pause.until(() -> isTokenRequested(browser));
+        browser.press(TOKEN + ENTER);
     }
 
     private static void seesTheOutage(Browser browser) throws Exception {
@@ -115,21 +124,13 @@ class DashboardIT {
         browser.screenshot(PICTURES.resolve("dashboard.png"));
     }
 
-    /** Uses only the keyboard. The page asks for the token when it is first needed. */
+    /** Uses only the keyboard. */
     private static void retries(Browser browser) throws Exception {
         browser.press("/" + TAB + TAB + TAB);
         browser.press(DOWN + ENTER);
         assertThat(browser.text("#details-cause")).contains("MalformedEntry");
         goTo(browser, "retry");
         browser.press(ENTER);
-        Pause.until(() -> isTokenRequested(browser));
-        assertAccessible(browser);
-        browser.press("not-the-token-at-all" + ENTER);
-        Pause.until(() -> browser.text("#message").contains("invalid token"));
-        goTo(browser, "retry");
-        browser.press(ENTER);
-        Pause.until(() -> isTokenRequested(browser));
-        browser.press(TOKEN + ENTER);
         Pause.until(() -> browser.text("#message").contains("Accepted"));
         browser.press(ESCAPE);
         Pause.until(() -> browser.script("return document.activeElement.innerText")
