@@ -165,7 +165,7 @@ class AnyBrokerIT {
             try {
                 assertThat(brokers.post(first, Roles.ADMIN, retry, "").body())
                         .contains("refuses the forwarding broker", "superUserRoles");
-                assertThat(read(first, at(second) + recovery(topic)).findValuesAsText("event"))
+                assertThat(read(second, recovery(topic)).findValuesAsText("event"))
                         .containsOnly("stopped");
             } finally {
                 second.getConfiguration().setSuperUserRoles(superusers);
