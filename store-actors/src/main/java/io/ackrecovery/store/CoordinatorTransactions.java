@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -59,6 +60,13 @@ public final class CoordinatorTransactions implements RecordHandler<List<Coordin
      */
     public record Unfinished(List<CoordinatorRecord> records, Status status, boolean inDoubt) {}
 
+    /**
+     * The last part of the log that this or an earlier replay has skipped.
+     *
+     * @param highestId no skipped record has a higher number; empty if no record that follows shows it
+     */
+    public record LastGap(LogPosition end, OptionalLong highestId) {}
+
     private static final class Transaction {
         private final List<CoordinatorRecord> records = new ArrayList<>(4);
         private Status status = Status.OPEN;
@@ -79,6 +87,7 @@ public final class CoordinatorTransactions implements RecordHandler<List<Coordin
     private List<CoordinatorRecord> finished = new ArrayList<>();
     private long bytesSinceDeletion;
     private long highestId = -1;
+    private OptionalLong highestIdAfterGaps = OptionalLong.empty();
     private long lastDropped = -1;
     private boolean gapsMayReturn;
 
@@ -130,6 +139,11 @@ public final class CoordinatorTransactions implements RecordHandler<List<Coordin
     private void apply(CoordinatorRecord record) {
         long id = record.txnId().leastBits();
         highestId = Math.max(highestId, Math.max(id, record.highestId()));
+        if (gaps.isPresent()
+                && highestIdAfterGaps.isEmpty()
+                && !gaps.get().resumeAt().isAfter(record.entry().position())) {
+            highestIdAfterGaps = OptionalLong.of(highestId);
+        }
         Transaction transaction = transactions.computeIfAbsent(id, unknown -> new Transaction());
         if (record.operation() == Operation.UPDATE) {
             // Without its first record, nothing is known about the status before.
@@ -170,6 +184,9 @@ public final class CoordinatorTransactions implements RecordHandler<List<Coordin
     @Override
     public void onSkipped(LogGap gap) {
         LogGap before = gaps.orElse(gap);
+        if (gap.resumeAt().isAfter(before.resumeAt())) {
+            highestIdAfterGaps = OptionalLong.empty();
+        }
         gaps = Optional.of(new LogGap(
                 Collections.min(List.of(before.first(), gap.first())),
                 Collections.max(List.of(before.resumeAt(), gap.resumeAt())),
@@ -264,6 +281,16 @@ public final class CoordinatorTransactions implements RecordHandler<List<Coordin
     /** The highest transaction number that the log has, or -1. */
     public long highestId() {
         return highestId;
+    }
+
+    public Optional<LastGap> lastGap() {
+        LogPosition afterDropped = new LogPosition(lastDropped + 1, 0);
+        return gaps.map(LogGap::resumeAt)
+                .filter(end -> !afterDropped.isAfter(end))
+                .map(end -> new LastGap(end, highestIdAfterGaps))
+                .or(() -> lastDropped < 0
+                        ? Optional.empty()
+                        : Optional.of(new LastGap(afterDropped, OptionalLong.empty())));
     }
 
     /** Whether part of the log was skipped. */

@@ -31,7 +31,11 @@ record LastLedgerCheck(
     private static final Logger LOG = LoggerFactory.getLogger(LastLedgerCheck.class);
 
     LastLedgerCheck(StoredMetadata stored) {
-        this(stored, Set.of(), exists -> CompletableFuture.completedFuture(null));
+        this(stored, Set.of());
+    }
+
+    LastLedgerCheck(StoredMetadata stored, Set<Long> knownLost) {
+        this(stored, knownLost, exists -> CompletableFuture.completedFuture(null));
     }
 
     /**

@@ -7,6 +7,7 @@ import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.PendingAckLogs;
 import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.log.internal.loss.StoredLosses;
+import io.ackrecovery.log.internal.loss.UsedLedgers;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,7 @@ public final class ReadOnlyLogs implements PendingAckLogs {
     private final LedgerOpener messages;
     private final BufferSnapshots snapshots;
     private final Function<String, CompletableFuture<Losses>> losses;
+    private final Function<String, CompletableFuture<Set<Long>>> used;
 
     /**
      * @param metaStore metadata store of the managed ledgers
@@ -56,19 +58,26 @@ public final class ReadOnlyLogs implements PendingAckLogs {
 
     /** @param snapshots shared, so that they are read only once */
     public ReadOnlyLogs(StoredMetadata stored, BatchReads batches, BufferSnapshots snapshots) {
-        this(stored, batches, snapshots, log -> CompletableFuture.completedFuture(Losses.NONE));
+        this(
+                stored,
+                batches,
+                snapshots,
+                log -> CompletableFuture.completedFuture(Losses.NONE),
+                log -> CompletableFuture.completedFuture(Set.of()));
     }
 
     /** For the logs of a Pulsar cluster, which leave out what a repair has given up. */
     public ReadOnlyLogs(StoredMetadata stored, BatchReads batches, BufferSnapshots snapshots, StoredLosses losses) {
-        this(stored, batches, snapshots, losses::of);
+        this(stored, batches, snapshots, losses::of, new UsedLedgers(losses.store())::of);
     }
 
     private ReadOnlyLogs(
             StoredMetadata stored,
             BatchReads batches,
             BufferSnapshots snapshots,
-            Function<String, CompletableFuture<Losses>> losses) {
+            Function<String, CompletableFuture<Losses>> losses,
+            Function<String, CompletableFuture<Set<Long>>> used) {
+        this.used = used;
         this.stored = stored;
         this.losses = losses;
         this.snapshots = snapshots;
@@ -103,7 +112,7 @@ public final class ReadOnlyLogs implements PendingAckLogs {
         return open(
                 name,
                 opener,
-                new LastLedgerCheck(stored).check(name, abandoned),
+                used.apply(name).thenCompose(known -> new LastLedgerCheck(stored, known).check(name, abandoned)),
                 () -> cursor.get().thenApply(found -> new Start(found, List.of())),
                 abandoned);
     }

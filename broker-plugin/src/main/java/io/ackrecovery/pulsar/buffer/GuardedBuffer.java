@@ -89,6 +89,12 @@ final class GuardedBuffer extends SupervisedTransactionBuffer implements Skipped
     }
 
     @Override
+    public CompletableFuture<Void> commitTxn(TxnID txn, long lowWaterMark) {
+        leftovers.resumeIfEnded();
+        return super.commitTxn(txn, lowWaterMark);
+    }
+
+    @Override
     protected CompletableFuture<Void> abort(TxnID txn, long lowWaterMark) {
         Supplier<CompletableFuture<Void>> stock = () -> super.abort(txn, lowWaterMark);
         Supplier<CompletableFuture<Void>> remembered =

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 public enum Feature {
     PENDING_ACK_RECOVERY("recovery of subscriptions", null),
     CHECKPOINTS("checkpoints", PENDING_ACK_RECOVERY),
+    KEEPING_ACKS("keeping the acknowledgements of a coordinator's lost transactions", PENDING_ACK_RECOVERY),
     PENDING_ACK_METRICS("metrics of batched pending-ack writes", PENDING_ACK_RECOVERY),
     GATHERING("requests to other brokers", PENDING_ACK_RECOVERY),
     DISPATCHER_DIAGNOSIS("diagnosis of dispatchers", PENDING_ACK_RECOVERY),

@@ -8,6 +8,7 @@ import static io.ackrecovery.pulsar.compat.Feature.COORDINATOR_RECOVERY;
 import static io.ackrecovery.pulsar.compat.Feature.DISPATCHER_DIAGNOSIS;
 import static io.ackrecovery.pulsar.compat.Feature.GATHERING;
 import static io.ackrecovery.pulsar.compat.Feature.GIVEN_UP_END;
+import static io.ackrecovery.pulsar.compat.Feature.KEEPING_ACKS;
 import static io.ackrecovery.pulsar.compat.Feature.LASTING_SINGLE_READS;
 import static io.ackrecovery.pulsar.compat.Feature.PENDING_ACK_METRICS;
 import static io.ackrecovery.pulsar.compat.Feature.PENDING_ACK_RECOVERY;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.common.util.OrderedScheduler;
@@ -58,6 +60,7 @@ enum Member {
             Owner.HANDLE,
             "individualAckOfTransaction",
             new TypeLiteral<Map<TxnID, ? extends Map<Position, Position>>>() {}.getType()),
+    CLEAN_UP(KEEPING_ACKS, Owner.HANDLE, "handleLowWaterMark", Semaphore.class),
     WRITER_METRICS(
             PENDING_ACK_METRICS,
             Owner.STORE_PROVIDER,

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.common.util.OrderedScheduler;
@@ -100,6 +101,16 @@ public final class StockInternals {
         // The handle creates the map with the first one.
         Object acks = readNullable(Member.INDIVIDUAL_ACKS, handle);
         return acks == null ? Map.of() : (Map<TxnID, Map<Position, Position>>) acks;
+    }
+
+    /** Whether {@link #isCleaningUp} and {@link #individualAcks} work. */
+    public static boolean canKeepAcks() {
+        return PULSAR.supports(Member.CLEAN_UP.feature) && PULSAR.supports(Member.INDIVIDUAL_ACKS.feature);
+    }
+
+    /** True from a low-water mark's abort of a transaction until its answer, and for an instant after each end. */
+    public static boolean isCleaningUp(PendingAckHandleImpl handle) {
+        return ((Semaphore) read(Member.CLEAN_UP, handle)).availablePermits() == 0;
     }
 
     /** The transaction that has acknowledged cumulatively, and up to where. */

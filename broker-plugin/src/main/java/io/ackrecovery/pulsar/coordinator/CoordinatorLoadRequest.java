@@ -3,12 +3,14 @@ package io.ackrecovery.pulsar.coordinator;
 import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.PendingAckLog;
+import io.ackrecovery.log.bookkeeper.FailureContext;
 import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.ManagedLedgerLogs;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.internal.loss.EndRuling.Verdict;
 import io.ackrecovery.log.internal.loss.LastLedgerRecovery;
 import io.ackrecovery.log.internal.loss.StoredLosses;
+import io.ackrecovery.log.internal.loss.UsedLedgers;
 import io.ackrecovery.pulsar.logs.BrokerLog;
 import io.ackrecovery.pulsar.logs.LoadRequest;
 import io.ackrecovery.pulsar.logs.LoadRequest.LogOpener;
@@ -78,7 +80,7 @@ final class CoordinatorLoadRequest implements LoadRequest {
 
     private volatile CompletableFuture<Void> closing = CompletableFuture.completedFuture(null);
 
-    /** The ledgers that count as lost if they are missing: those that were skipped, or that an attempt has seen. */
+    /** The ledgers that count as lost if they are missing: those that were skipped or used, or that an attempt has seen. */
     private final Set<Long> used = ConcurrentHashMap.newKeySet();
 
     /**
@@ -181,7 +183,11 @@ final class CoordinatorLoadRequest implements LoadRequest {
     /** One managed ledger at a time: each sets the store's transaction number as it opens, however late that is. */
     private CompletionStage<LogParts> open(ManagedLedgerLogs logs, BookKeeper client, Set<Long> abandoned) {
         Object attempt = new Object();
-        return logs.openParts(log, abandoned, used, last -> checkLastLedger(client, last), () -> beginOpen(attempt))
+        return Stages.classified(
+                        new UsedLedgers(broker.getLocalMetadataStore()).of(log), FailureContext.of(log, "open"))
+                .thenAccept(used::addAll)
+                .thenCompose(read -> logs.openParts(
+                        log, abandoned, used, last -> checkLastLedger(client, last), () -> beginOpen(attempt)))
                 .whenComplete((parts, failure) -> {
                     if (failure != null) {
                         opening.compareAndSet(attempt, null);

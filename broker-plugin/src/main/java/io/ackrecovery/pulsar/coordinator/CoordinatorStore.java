@@ -7,6 +7,7 @@ import io.ackrecovery.log.bookkeeper.DroppedLedgers;
 import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.Positions;
 import io.ackrecovery.log.internal.loss.StoredLosses;
+import io.ackrecovery.log.internal.loss.UsedLedgers;
 import io.ackrecovery.log.internal.writes.LogProperties;
 import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.guard.GivenUpEnd;
@@ -16,10 +17,13 @@ import io.ackrecovery.pulsar.logs.Cursors;
 import io.ackrecovery.pulsar.logs.ForgottenTransactions;
 import io.ackrecovery.pulsar.logs.LoadRequest;
 import io.ackrecovery.pulsar.logs.StoredDecisions;
+import io.ackrecovery.pulsar.logs.StoredKeptIds;
+import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.pulsar.runtime.BrokerSupervisions;
 import io.ackrecovery.store.CoordinatorTransactions;
 import io.ackrecovery.store.CoordinatorTransactions.Unfinished;
 import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.internal.KeptIds;
 import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.store.record.CoordinatorRecord;
 import io.ackrecovery.store.record.CoordinatorRecord.Operation;
@@ -37,6 +41,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
@@ -83,6 +90,12 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
     private volatile boolean released;
     private volatile Set<TxnId> inDoubt;
     private final ForgottenTransactions forgotten;
+    private final StoredDecisions decisions;
+    private final StoredKeptIds keptIds;
+    private final UsedLedgers usedLedgers;
+    private volatile FirstAppends firstAppends;
+    private volatile KeptIds kept = KeptIds.NONE;
+    private volatile long highestDecided = -1;
     private long highestAppended = -1;
 
     /** @param config the configuration with which the log must be opened */
@@ -100,7 +113,10 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
         ids = new TransactionNumbers(
                 LogKind.logOfCoordinator(id.getId()), new StoredLosses(broker.getLocalMetadataStore()));
         config.setManagedLedgerInterceptor(ids);
-        commits = new StoredCommits(StoredDecisions.of(broker));
+        decisions = StoredDecisions.of(broker);
+        commits = new StoredCommits(decisions);
+        keptIds = StoredKeptIds.of(broker, id.getId());
+        usedLedgers = new UsedLedgers(broker.getLocalMetadataStore());
         forgotten = new ForgottenTransactions(broker.getLocalMetadataStore(), id.getId());
         tracker = new Tracker(recovered);
         Set<Guard> guards = BrokerSupervisions.guards(broker);
@@ -120,7 +136,17 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
 
     /** See {@link StoredCommits#readAtEndOf}. */
     PendingAckLog withDecisions(PendingAckLog replayed) {
-        return commits.readAtEndOf(replayed, transactions, forgotten::read);
+        return commits.readAtEndOf(replayed, transactions, this::readOwnIds);
+    }
+
+    /** Returns the forgotten transactions. */
+    private CompletableFuture<Set<TxnId>> readOwnIds() {
+        return keptIds.read()
+                .thenAcceptBoth(decisions.highestOf(keptIds.coordinator()), (stored, decided) -> {
+                    kept = stored;
+                    highestDecided = decided;
+                })
+                .thenCombine(forgotten.read(), (read, lost) -> lost);
     }
 
     /** Receives the replayed records. */
@@ -136,6 +162,13 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
     CompletableFuture<TransactionMetadataStore> open(LogParts opened, CoordinatorLoadRequest request) {
         parts = opened;
         load = request;
+        String log = opened.managedLedger().getName();
+        firstAppends = new FirstAppends(
+                log,
+                ledger -> usedLedgers.add(log, ledger),
+                () -> released,
+                delay ->
+                        CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, request.calls()::run));
         return initialize().thenCompose(none -> {
             if (getManagedLedger() != opened.managedLedger()) {
                 throw new IllegalStateException("the log was closed while it was opened");
@@ -188,7 +221,8 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
         TxnId transaction = new TxnId(record.getTxnidMostBits(), record.getTxnidLeastBits());
         boolean ends = record.hasNewStatus()
                 && (record.getNewStatus() == TxnStatus.COMMITTED || record.getNewStatus() == TxnStatus.ABORTED);
-        CompletableFuture<Position> appended = super.append(record.setMaxLocalTxnId(highestAppended));
+        CompletableFuture<Position> appended =
+                firstAppends.append(() -> super.append(record.setMaxLocalTxnId(highestAppended)));
         return ends
                 ? appended.thenCompose(
                         position -> forgotten.onEnded(transaction).thenApply(removed -> position))
@@ -256,28 +290,37 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
                 .filter(transaction -> transaction.inDoubt() || isOverruled(transaction))
                 .map(transaction -> transaction.records().get(0).txnId())
                 .collect(Collectors.toCollection(LinkedHashSet::new));
-        return reserveIds().thenRun(() -> {
-            transactions.deleteGaps(unfinished);
-            unfinished.forEach(this::publish);
-            takeBack(unfinished);
-            store.ages().onLoaded(clock.millis());
-            replay.replayComplete();
-        });
+        return reserveIds()
+                .thenCompose(reserved -> load.calls().run(() -> {
+                    transactions.deleteGaps(unfinished);
+                    unfinished.forEach(this::publish);
+                    takeBack(unfinished);
+                    store.ages().onLoaded(clock.millis());
+                    replay.replayComplete();
+                }));
     }
 
     /**
      * Makes sure that no transaction number is assigned twice. After a loss, the lost records may have had higher numbers than all that
-     * are left. The reserved numbers are durable before the first is assigned.
+     * are left. The reserved numbers, and those that participants must keep open, are durable before the coordinator is ready.
      */
     private CompletableFuture<Void> reserveIds() {
         long last = ids.last();
-        long highest = Math.max(last, transactions.highestId())
-                + (transactions.isIncomplete() ? TransactionCounter.NUMBERS_OF_A_GAP : 0);
-        if (highest == last) {
-            return CompletableFuture.completedFuture(null);
-        }
-        ids.moveTo(highest);
-        return LogProperties.set(getManagedLedger(), HIGHEST_ID, String.valueOf(highest));
+        ReservedIds replayed = new ReservedIds(new TransactionCounter(Math.max(last, transactions.highestId())), kept);
+        ReservedIds reserved = (transactions.isIncomplete() ? replayed.afterSkip() : replayed)
+                .keeping(transactions.lastGap())
+                .beyond(highestDecided, ThreadLocalRandom.current().nextLong());
+        // First, because a counter that has moved does not show which numbers it has passed.
+        CompletableFuture<Void> stored = reserved.kept().equals(kept)
+                ? CompletableFuture.completedFuture(null)
+                : keptIds.update(reserved.kept()::union);
+        long highest = reserved.counter().last();
+        return highest == last
+                ? stored
+                : stored.thenCompose(none -> load.calls().call(() -> {
+                    ids.moveTo(highest);
+                    return LogProperties.set(getManagedLedger(), HIGHEST_ID, String.valueOf(highest));
+                }));
     }
 
     /**

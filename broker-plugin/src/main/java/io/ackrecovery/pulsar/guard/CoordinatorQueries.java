@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.guard;
 
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.pulsar.logs.LeftoverEnd;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +23,10 @@ public record CoordinatorQueries(PulsarService broker) {
 
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorQueries.class);
 
-    /** Whether the coordinator of a transaction no longer has it. False if the coordinator cannot be asked. */
+    /**
+     * Whether the coordinator of a transaction no longer has it, and cannot have lost its commit. False if the
+     * coordinator cannot be asked.
+     */
     CompletableFuture<Boolean> hasEnded(TxnID transaction) {
         // A coordinator that is closed has no transactions, and a coordinator that another broker has taken over lacks
         // the newer transactions.
@@ -31,6 +35,9 @@ public record CoordinatorQueries(PulsarService broker) {
                         open -> false,
                         coordinator -> coordinator.state.equals("Ready")
                                 && transaction.getLeastSigBits() <= coordinator.leastSigBits)
+                .thenCompose(isGone -> isGone
+                        ? LeftoverEnd.read(broker, transaction).thenApply(LeftoverEnd::releasesAcknowledgements)
+                        : CompletableFuture.completedFuture(false))
                 .exceptionally(failure -> {
                     LOG.warn("Cannot check whether transaction {} has ended: {}", transaction, Causes.text(failure));
                     return false;

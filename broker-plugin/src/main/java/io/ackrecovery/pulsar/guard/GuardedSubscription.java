@@ -6,10 +6,12 @@ import io.ackrecovery.pulsar.compat.Compatibility;
 import io.ackrecovery.pulsar.compat.Feature;
 import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.logs.Cursors;
+import io.ackrecovery.pulsar.logs.LeftoverEnd;
 import io.ackrecovery.supervisor.policy.Ticker;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -22,6 +24,7 @@ import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.service.Dispatcher;
 import org.apache.pulsar.broker.service.persistent.PersistentDispatcherSingleActiveConsumer;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
+import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.broker.transaction.buffer.impl.RecentAborts;
 import org.apache.pulsar.broker.transaction.pendingack.impl.MLPendingAckReplyCallBack;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
@@ -47,6 +50,9 @@ public record GuardedSubscription(
     /** What {@link LateAck} remembers for each handle. */
     private static final Map<PendingAckHandleImpl, RecentAborts> ABORTS =
             Collections.synchronizedMap(new WeakHashMap<>());
+
+    private static final Set<PendingAckHandleImpl> KEEPING =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
     /** For an aborted id that a coordinator may still assign: the acknowledgements of that transaction are not late. */
     public static void allowReuse(PendingAckHandleImpl handle, TxnID aborted) {
@@ -82,8 +88,23 @@ public record GuardedSubscription(
         if (settings.isOn(Guard.REPEATED_END)) {
             appends = new RepeatedEnd(appends, this, settings.markDeleteTimeout(), ticker);
         }
+        appends = keepAcks(appends);
         // Must be last: the handle has to add its callback to this guard's future.
         return settings.isOn(Guard.ABORT_DEADLOCK) ? new AbortDeadlock(appends, this) : appends;
+    }
+
+    /** Also for a broker without guards. It comes before them, so that none takes a withheld abort for an abort. */
+    public Appends keepAcks(Appends next) {
+        if (!StockInternals.canKeepAcks()) {
+            return next;
+        }
+        KEEPING.add(handle);
+        return new KeptAcks(next, this, txn -> LeftoverEnd.await((PersistentTopic) owner.getTopic(), txn));
+    }
+
+    /** False if the handle has Pulsar's own store. */
+    public static boolean keepsAcks(PendingAckHandleImpl handle) {
+        return KEEPING.contains(handle);
     }
 
     /** The handle's own object, which a callback on BookKeeper's thread can replace at any moment. */

@@ -1,14 +1,15 @@
 package io.ackrecovery.pulsar.logs;
 
+import com.google.common.primitives.Longs;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.record.TxnId;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.client.api.transaction.TxnID;
@@ -24,7 +25,6 @@ import org.apache.pulsar.metadata.api.MetadataStore;
 public record StoredDecisions(MetadataStore store, int max) {
 
     private static final String ROOT = Decision.ROOT;
-    private static final Pattern COORDINATOR = Pattern.compile("^\\d{1,18}(?=-)");
     private static final Optional<Long> ONLY_IF_ABSENT = Optional.of(-1L);
 
     /** Their names must fit into one answer of ZooKeeper, by default 1 MiB. */
@@ -65,15 +65,20 @@ public record StoredDecisions(MetadataStore store, int max) {
                 .thenApply(all -> all.stream().flatMap(Optional::stream).toList());
     }
 
-    /** The numbers of the coordinators in the ids that have a decision, in ascending order. May come from a cache. */
-    public CompletableFuture<List<Long>> coordinators() {
-        return store.getChildren(ROOT)
+    /**
+     * The highest number of this coordinator that has a decision, or -1. Makes no request in a Pulsar cluster without
+     * decisions, because the store caches whether a path exists.
+     */
+    public CompletableFuture<Long> highestOf(long coordinator) {
+        String prefix = coordinator + "-";
+        return store.exists(ROOT)
+                .thenCompose(any ->
+                        any ? store.getChildrenFromStore(ROOT) : CompletableFuture.completedFuture(List.<String>of()))
                 .thenApply(names -> names.stream()
-                        .flatMap(name -> COORDINATOR.matcher(name).results())
-                        .map(number -> Long.valueOf(number.group()))
-                        .distinct()
-                        .sorted()
-                        .toList());
+                        .filter(name -> name.startsWith(prefix))
+                        .map(name -> Longs.tryParse(name.substring(prefix.length())))
+                        .filter(Objects::nonNull)
+                        .reduce(-1L, Math::max));
     }
 
     private static String text(GetResult stored) {

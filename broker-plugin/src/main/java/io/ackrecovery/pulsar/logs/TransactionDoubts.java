@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.logs;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.CleanUp;
 import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.supervisor.status.Gap;
 import io.ackrecovery.supervisor.status.LossPreview;
@@ -28,7 +29,11 @@ import org.apache.pekko.actor.typed.ActorRef;
  * @param mayHeal whether the gap of a log is unavailable rather than lost
  */
 public record TransactionDoubts(
-        LossPreviews pendingAcks, Predicate<String> mayHeal, ActorRef<BrokerLogs.Command> logs, Duration answerTimeout)
+        LossPreviews pendingAcks,
+        Predicate<String> mayHeal,
+        CleanUp cleanUp,
+        ActorRef<BrokerLogs.Command> logs,
+        Duration answerTimeout)
         implements LossPreviews {
 
     private static final String UNCOUNTED =
@@ -71,22 +76,22 @@ public record TransactionDoubts(
             return pendingAcks.of(id);
         }
         return ask(id, BrokerLog.TellOpenAtGap::new)
-                .thenApply(open -> Optional.of(open.map(known -> preview(kind, mayHeal.test(id), gap.get(), known))
-                        .orElseGet(() -> uncounted(kind, mayHeal.test(id), gap.get()))));
+                .thenApply(open -> Optional.of(
+                        open.map(known -> preview(id, gap.get(), known)).orElseGet(() -> uncounted(id, gap.get()))));
     }
 
-    public static LossPreview uncounted(LogKind kind, boolean mayHeal, Gap gap) {
+    public LossPreview uncounted(String id, Gap gap) {
         return new LossPreview(
                 gap,
                 List.of(),
                 0,
-                Stream.concat(Stream.of(UNCOUNTED), notes(kind, mayHeal).stream())
-                        .toList());
+                Stream.concat(Stream.of(UNCOUNTED), notes(id).stream()).toList());
     }
 
-    private static List<String> notes(LogKind kind, boolean mayHeal) {
+    private List<String> notes(String id) {
+        LogKind kind = LogKind.of(id);
         return Stream.concat(
-                        Advice.beforeSkip(kind, mayHeal).stream(),
+                        Advice.beforeSkip(kind, mayHeal.test(id), cleanUp).stream(),
                         Stream.of(
                                 KEPT,
                                 LossPreview.UNKNOWN_TRANSACTIONS,
@@ -94,12 +99,12 @@ public record TransactionDoubts(
                 .toList();
     }
 
-    public static LossPreview preview(LogKind kind, boolean mayHeal, Gap gap, List<TxnId> inDoubt) {
+    public LossPreview preview(String id, Gap gap, List<TxnId> inDoubt) {
         List<Affected> affected = inDoubt.stream()
                 .limit(LossPreview.MOST_TRANSACTIONS)
                 .map(transaction -> new Affected(transaction.toString(), Effect.IN_DOUBT, List.of(), 0))
                 .toList();
-        return new LossPreview(gap, affected, inDoubt.size(), notes(kind, mayHeal));
+        return new LossPreview(gap, affected, inDoubt.size(), notes(id));
     }
 
     @Override

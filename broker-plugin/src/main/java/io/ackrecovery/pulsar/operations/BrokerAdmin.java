@@ -11,6 +11,7 @@ import io.ackrecovery.admin.internal.Repairs;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.pulsar.brokers.BrokerDirectory;
 import io.ackrecovery.pulsar.brokers.WebLink;
+import io.ackrecovery.pulsar.logs.CleanUps;
 import io.ackrecovery.pulsar.logs.LastSteps;
 import io.ackrecovery.pulsar.logs.ReloadingRecoveries;
 import io.ackrecovery.pulsar.logs.TopicLog;
@@ -130,7 +131,7 @@ final class BrokerAdmin {
                 replay.peers().map(ClusterPeers.class::cast));
     }
 
-    private LossPreviews doubts(Replay replay) {
+    private TransactionDoubts doubts(Replay replay) {
         return new TransactionDoubts(
                 new GapPreviews(
                         losses,
@@ -139,6 +140,7 @@ final class BrokerAdmin {
                         RELOADS,
                         replay.system().executionContext()),
                 losses::mayHeal,
+                CleanUps.of(replay.broker()),
                 replay.logs(),
                 replay.settings().admin().answerTimeout());
     }
@@ -168,7 +170,7 @@ final class BrokerAdmin {
                 refusal);
         return new Hanging(
                 routes,
-                new PreviewsOnly(doubts(replay), losses, refusal),
+                new PreviewsOnly(doubts(replay), refusal),
                 routes::report,
                 coordinator -> CompletableFuture.failedFuture(refusal));
     }

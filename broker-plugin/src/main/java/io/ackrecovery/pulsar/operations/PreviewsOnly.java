@@ -3,7 +3,6 @@ package io.ackrecovery.pulsar.operations;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.pulsar.logs.TransactionDoubts;
-import io.ackrecovery.store.preview.LossBook;
 import io.ackrecovery.supervisor.status.Gap;
 import io.ackrecovery.supervisor.status.LossPreview;
 import io.ackrecovery.supervisor.status.LossPreviews;
@@ -13,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Keeps skips possible while {@link Tool#HANGING} is off. Ends no transaction, because nothing collects the evidence. */
-record PreviewsOnly(LossPreviews doubts, LossBook losses, Refusal refusal) implements LossPreviews {
+record PreviewsOnly(TransactionDoubts doubts, Refusal refusal) implements LossPreviews {
 
     @Override
     public Optional<Gap> gap(String id) {
@@ -29,9 +28,8 @@ record PreviewsOnly(LossPreviews doubts, LossBook losses, Refusal refusal) imple
     @Override
     public CompletionStage<Optional<LossPreview>> of(String id) {
         return doubts.of(id)
-                .thenApply(found -> found.map(preview -> LogKind.of(id) == LogKind.COORDINATOR
-                        ? TransactionDoubts.uncounted(LogKind.COORDINATOR, losses.mayHeal(id), preview.gap())
-                        : preview));
+                .thenApply(found -> found.map(preview ->
+                        LogKind.of(id) == LogKind.COORDINATOR ? doubts.uncounted(id, preview.gap()) : preview));
     }
 
     @Override

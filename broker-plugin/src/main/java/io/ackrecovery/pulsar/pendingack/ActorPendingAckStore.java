@@ -124,16 +124,16 @@ final class ActorPendingAckStore extends MLPendingAckStore {
     private Appends guard(PendingAckHandleImpl handle, ExecutorService executor) {
         GuardSettings settings = load.settings().guards();
         MixedAcks mixed = new MixedAcks(handle, load.log());
+        GuardedSubscription subscription =
+                new GuardedSubscription(load.subscription().subscription(), handle, executor, load.log());
         if (load.settings().replayOnly()) {
-            return new Writes(mixed, UnaryOperator.identity());
+            return subscription.keepAcks(new Writes(mixed, UnaryOperator.identity()));
         }
         HandleCallbacks callbacks = new HandleCallbacks(executor, () -> {
             BypassedGuards.report(load.subscription().broker(), settings);
             load.endCheckpoints();
         });
         Writes writes = new Writes(mixed, callbacks::deliver);
-        GuardedSubscription subscription =
-                new GuardedSubscription(load.subscription().subscription(), handle, executor, load.log());
         return callbacks.inFrontOf(
                 subscription.guard(writes, settings, Ticker.system(), checkpoints::repairsSeek), writes);
     }

@@ -10,6 +10,7 @@ import static org.mockito.Mockito.when;
 
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.CleanUp;
 import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.supervisor.status.Gap;
 import io.ackrecovery.supervisor.status.LossPreview;
@@ -62,7 +63,8 @@ class TransactionDoubtsTest {
                 .containsExactly("(0,7)");
         assertThat(preview.notes())
                 .noneMatch(note -> note.contains("could not be counted"))
-                .startsWith(Advice.beforeSkip(LogKind.of(log), true).toArray(String[]::new));
+                .startsWith(
+                        Advice.beforeSkip(LogKind.of(log), true, CleanUp.KEEPS).toArray(String[]::new));
     }
 
     private static LossPreview preview(String log, Behavior<BrokerLog.Command> phase) {
@@ -73,7 +75,7 @@ class TransactionDoubtsTest {
                         .onMessage(call.<BrokerLogs.ToLog>getArgument(0).message()))
                 .when(logs)
                 .tell(any());
-        return new TransactionDoubts(gaps, any -> true, logs, Duration.ofMinutes(1))
+        return new TransactionDoubts(gaps, any -> true, CleanUp.KEEPS, logs, Duration.ofMinutes(1))
                 .of(log)
                 .toCompletableFuture()
                 .join()

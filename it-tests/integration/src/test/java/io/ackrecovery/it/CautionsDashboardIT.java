@@ -145,11 +145,11 @@ class CautionsDashboardIT {
         browser.script(
                 "[...document.querySelectorAll('#scroll .row')].find((row) => row.innerText.includes('coordinator')).click()");
         Pause.until(() -> browser.text("#details-doubt").contains("Commit"));
-        assertThat(cautions(browser.text("#details"))).isEqualTo("STOP_CLIENTS NO_STOCK_BROKER");
+        assertThat(cautions(browser.text("#details"))).isEqualTo("CLIENTS_MAY_RUN");
 
         browser.click("#details-doubt li:last-child button");
         Pause.until(() -> browser.text("#message").contains("has ended"));
-        assertThat(cautions(browser.text("#details"))).isEqualTo("STOP_CLIENTS NO_STOCK_BROKER");
+        assertThat(cautions(browser.text("#details"))).isEqualTo("CLIENTS_MAY_RUN");
     }
 
     @Test
@@ -168,9 +168,8 @@ class CautionsDashboardIT {
         browser.screenshot(Path.of("target/screenshots/cautions-diagnosis.png"));
 
         assertThat(browser.text("#diagnose-result"))
-                .containsOnlyOnce(Caution.DO_NOT_ADD_COORDINATOR.line())
-                .containsSubsequence(
-                        Caution.DO_NOT_ADD_COORDINATOR.line(), "--commit", "--abort", "--commit", "--abort");
+                .containsOnlyOnce(Caution.ASK_OTHER_CLUSTER.line())
+                .containsSubsequence(Caution.ASK_OTHER_CLUSTER.line(), "--commit", "--abort", "--commit", "--abort");
         assertEachStepHasOneTransaction("#diagnose-result");
         assertThat(Accessibility.violations(browser)).isEmpty();
         broker.unload(topic);
@@ -184,16 +183,15 @@ class CautionsDashboardIT {
             })
     void aLastingCautionOfThePulsarClusterIsAlwaysInView(String findings) throws Exception {
         open();
-        browser.script(
-                """
+        browser.script("""
                 const real = fetch;
                 const diagnosis = {findings: %s, checked: ["Examined 1 broker.", %s], incomplete: []};
                 window.fetch = (url, options) => (/diagnosis/.test(url) ? Promise.resolve(Response.json(diagnosis)) : real(url, options));
                 import("./assets/diagnose.js").then((page) => page.watchHealth({headers: () => ({})}, () => false));
-                """.formatted(findings, new ObjectMapper().writeValueAsString(Caution.DO_NOT_ADD_COORDINATOR.line())));
+                """.formatted(findings, new ObjectMapper().writeValueAsString(Caution.NO_FAILOVER.line())));
 
         // The text of a page leaves out what is folded.
-        Pause.until(() -> browser.text("#health").contains(Caution.DO_NOT_ADD_COORDINATOR.line()));
+        Pause.until(() -> browser.text("#health").contains(Caution.NO_FAILOVER.line()));
     }
 
     private static void loseLedger(LogKind kind) throws Exception {

@@ -1,6 +1,7 @@
 package io.ackrecovery.lines;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Coordinators;
@@ -17,23 +18,22 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.client.admin.PulsarAdmin;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.TxnAction;
+import org.apache.pulsar.common.naming.TopicName;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * An operator does only what the tools show, and every confirmed commit is delivered. For each caution, a second test
- * ignores it, and so shows that it is needed.
- */
+/** An operator does only what the tools show, and every confirmed commit is delivered. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 class CautionsIT {
 
@@ -41,12 +41,10 @@ class CautionsIT {
     private static final String ORDERS = "persistent://public/default/orders";
     private static final String DEBITS = "persistent://public/default/debits";
     private static final String CREDITS = "persistent://public/default/credits";
-    private static final String DO_NOT_ADD = "Do not add the id's coordinator with scale-transactionCoordinators"
-            + " as long as a topic retains the transaction's messages or remembers its abort.";
     private static final String KEEP_STOPPED = "Stop transactional clients, and keep them stopped"
-            + " until both find-hanging and audit say that no hanging transaction was found.";
-    private static final String IS_ABORTED = "pulsar-admin transactions transaction-in-buffer-stats --topic " + ORDERS
-            + " --most-sig-bits 1 --least-sig-bits 2";
+            + " until both find-hanging and audit say that no hanging transaction was found. Pulsar's own";
+    private static final String IF_STOCK = "If Pulsar's own transaction buffer or pending-ack store runs";
+    private static final String MAY_RUN = "Transactional clients can then keep running";
     private static final String SCALE = "pulsar-admin transactions scale-transactionCoordinators --replicas 2";
     private static final String NONE_FOUND = "No hanging transaction was found";
     private static final TxnID FOREIGN = new TxnID(1, 2);
@@ -60,12 +58,15 @@ class CautionsIT {
     private RunningBroker broker;
     private OperatorShell shell;
 
-    @BeforeEach
-    void start() throws Exception {
+    private void start(boolean stockBuffers) throws Exception {
         cluster = new BrokerCluster();
         broker = cluster.run(BrokerCluster.OURS, conf -> {
             HangingResource.configure(conf);
             conf.setBrokerDeleteInactiveTopicsEnabled(false);
+            if (stockBuffers) {
+                conf.setTransactionBufferProviderClassName(
+                        new ServiceConfiguration().getTransactionBufferProviderClassName());
+            }
         });
         shell = new OperatorShell(folder, broker.broker().getWebServiceAddress());
     }
@@ -76,105 +77,80 @@ class CautionsIT {
         cluster.close();
     }
 
-    @Test
-    void aCoordinatorIsAddedOnlyWhenNoTopicRetainsItsForeignId() throws Exception {
-        bringIdOfMissingCoordinator();
-        String found = shell.paste(TOOL + "find-hanging");
-        String abort = command(found, " --abort ");
-
-        assertThat(List.of(found, audit(), shell.paste(TOOL + "diagnose " + ORDERS)))
-                .allSatisfy(output -> assertThat(output)
-                        .containsSubsequence(DO_NOT_ADD, abort)
-                        .doesNotContain("jumps"));
-        assertThat(shell.paste(TOOL + "diagnose")).contains(DO_NOT_ADD);
-        assertThat(shell.paste(abort.replace(" --yes", "")))
-                .contains(DO_NOT_ADD)
-                .doesNotContain("jumps");
-        assertThat(shell.paste(abort)).contains("is aborted", DO_NOT_ADD);
-        new HangingResource(broker).awaitEnded(FOREIGN);
-        assertThat(shell.paste(TOOL + "diagnose")).contains("Found nothing wrong", DO_NOT_ADD);
-        assertThat(delivered(ORDERS)).containsExactly(1);
-        assertThat(shell.paste(IS_ABORTED)).contains("\"aborted\" : true");
-
-        // Retention deletes the ledger in time, and the next end of a transaction lets the topic forget the abort.
-        long retained = broker.loaded(ORDERS).getLastPosition().getLedgerId();
-        broker.unload(ORDERS);
-        commitLater(ORDERS);
-        admin().topics().truncate(ORDERS);
-        assertThat(broker.ledgersOf(ORDERS)).doesNotContain(retained);
-        commitLater(ORDERS);
-        assertThat(shell.paste(IS_ABORTED)).contains("\"aborted\" : false");
-        admin().topics().skipAllMessages(ORDERS, TransactionClient.SUBSCRIPTION);
-        broker.broker()
-                .getLocalMetadataStore()
-                .delete("/ack-recovery/decisions/1-2", Optional.empty())
-                .get();
-        assertThat(shell.paste(TOOL + "diagnose")).doesNotContain(DO_NOT_ADD);
-        shell.paste(SCALE);
-
-        assertThat(commitLater(ORDERS)).contains(FOREIGN);
-        assertThat(delivered(ORDERS)).isEqualTo(LATER);
-    }
-
-    /** The manual's way for an operator who needs the coordinator. */
-    @Test
-    void aCoordinatorThatIsAddedBeforeTheEndJumpsPastTheId() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewCoordinatorStartsAboveAnIdThatAnOperatorHasEnded(boolean isAddedFirst) throws Exception {
+        start(false);
         bringIdOfMissingCoordinator();
         String abort = command(shell.paste(TOOL + "find-hanging"), " --abort ");
-        shell.paste(SCALE);
 
-        assertThat(shell.paste(abort)).contains("is aborted", "counter jumps").doesNotContain(DO_NOT_ADD);
+        for (String command : isAddedFirst ? List.of(SCALE, abort) : List.of(abort, SCALE)) {
+            shell.paste(command);
+        }
 
-        assertThat(commitLater(ORDERS))
+        List<TxnID> ids = commitLater(ORDERS);
+        assertThat(delivered(ORDERS)).hasSize(1 + LATER.size()).containsAll(LATER);
+        assertThat(ids)
                 .filteredOn(id -> id.getMostSigBits() == FOREIGN.getMostSigBits())
                 .isNotEmpty()
                 .allMatch(id -> id.getLeastSigBits() > FOREIGN.getLeastSigBits());
-        assertThat(delivered(ORDERS)).hasSize(1 + LATER.size()).containsAll(LATER);
     }
 
     @Test
-    void aCoordinatorThatIsAddedRightAfterTheEndLosesAConfirmedCommit() throws Exception {
-        bringIdOfMissingCoordinator();
-        assertThat(new HangingResource(broker).send(FOREIGN, "abort")).startsWith("200");
-        admin().transactions().scaleTransactionCoordinators(2);
+    void aJumpOfTheCounterAbortsNoOtherForeignId() throws Exception {
+        start(false);
+        HangingCases cases = new HangingCases(broker);
+        List<TxnID> foreign = new ArrayList<>();
+        for (String topic : List.of(DEBITS, CREDITS)) {
+            Transaction transaction = cases.send(topic, Duration.ofHours(1));
+            foreign.add(cases.failOver(transaction, 0, 1_000));
+            broker.client().produce(topic, transaction, TRANSFER, 1);
+        }
+        String commit = TOOL + "end-transaction --commit --search --yes --transaction ";
 
-        Integer hidden = LATER.get(commitLater(ORDERS).indexOf(FOREIGN));
+        assertThat(shell.paste(commit + "'" + foreign.get(0) + "'")).contains("is committed");
+        commitLater(CREDITS);
 
-        assertThat(delivered(ORDERS)).hasSize(LATER.size()).doesNotContain(hidden);
+        assertThat(shell.paste(commit + "'" + foreign.get(1) + "'")).contains("is committed", MAY_RUN);
+        assertThat(delivered(CREDITS)).hasSize(2 + LATER.size()).startsWith(1, TRANSFER);
     }
 
-    @Test
-    void clientsThatStayStoppedAfterASkipKeepBothHalvesOfATransfer() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theToolsSayWhetherClientsMustStopAfterASkip(boolean stockBuffers) throws Exception {
+        start(stockBuffers);
+        String caution = stockBuffers ? KEEP_STOPPED : MAY_RUN;
         RecoveryResource recovery = loseCoordinatorWithinATransfer();
+
         String diagnosed = shell.paste(TOOL + "diagnose");
         String skip = command(diagnosed, TOOL + "skip ");
-
-        assertThat(List.of(diagnosed, audit()))
-                .allSatisfy(output -> assertThat(output).containsSubsequence(KEEP_STOPPED, skip));
-        assertThat(shell.paste(skip.replace(" --yes", ""))).contains(KEEP_STOPPED);
-        assertThat(shell.paste(skip)).contains(KEEP_STOPPED);
+        assertThat(diagnosed).containsSubsequence(caution, skip);
+        assertThat(audit()).containsSubsequence(IF_STOCK, skip);
+        assertThat(shell.paste(skip.replace(" --yes", ""))).contains(caution);
+        assertThat(shell.paste(skip)).contains(caution);
         recovery.awaitRecovered();
 
         // The topic is not loaded, so only one of the two tools sees it.
         assertThat(shell.paste(TOOL + "find-hanging")).contains(NONE_FOUND);
         String audited = audit();
         String commit = command(audited, " --commit ");
-        assertThat(audited).containsSubsequence(KEEP_STOPPED, commit).doesNotContain(NONE_FOUND);
-        assertThat(shell.paste(commit.replace(" --yes", ""))).contains("Decision: commit", KEEP_STOPPED);
-        assertThat(shell.paste(TOOL + "find-hanging")).containsSubsequence(KEEP_STOPPED, " --commit ");
-        assertThat(shell.paste(TOOL + "diagnose " + CREDITS)).containsSubsequence(KEEP_STOPPED, " --commit ");
-        assertThat(shell.paste(commit)).contains("is committed", KEEP_STOPPED);
+        assertThat(audited).containsSubsequence(IF_STOCK, commit).doesNotContain(NONE_FOUND);
+        assertThat(shell.paste(commit.replace(" --yes", ""))).contains("Decision: commit", caution);
+        assertThat(shell.paste(TOOL + "find-hanging")).containsSubsequence(caution, " --commit ");
+        assertThat(shell.paste(TOOL + "diagnose " + CREDITS)).containsSubsequence(caution, " --commit ");
+        assertThat(shell.paste(commit)).contains("is committed", caution);
+
         assertThat(List.of(shell.paste(TOOL + "find-hanging"), audit()))
-                .allSatisfy(output -> assertThat(output).contains(NONE_FOUND).doesNotContain(KEEP_STOPPED));
-
+                .allSatisfy(output -> assertThat(output).contains(NONE_FOUND).doesNotContain("Lasting caution"));
         commitLater(CREDITS);
-
         assertThat(delivered(DEBITS)).containsExactly(TRANSFER);
         assertThat(delivered(CREDITS)).hasSize(1 + LATER.size()).startsWith(TRANSFER);
     }
 
+    /** Shows that the caution is needed. */
     @Test
-    void clientsThatStartRightAfterASkipLoseTheCredit() throws Exception {
+    void withPulsarsBufferClientsThatStartRightAfterASkipLoseTheCredit() throws Exception {
+        start(true);
         RecoveryResource recovery = loseCoordinatorWithinATransfer();
         recovery.skip();
         recovery.awaitRecovered();
@@ -184,6 +160,38 @@ class CautionsIT {
         Pause.until(() -> admin().transactions().getTransactionBufferStats(CREDITS).ongoingTxnSize == 0);
         assertThat(delivered(DEBITS)).containsExactly(TRANSFER);
         assertThat(delivered(CREDITS)).isEqualTo(LATER);
+    }
+
+    @Test
+    void aTransactionInDoubtThatItsClientStillRunsIsNotEnded() throws Exception {
+        start(false);
+        Transaction running = new HangingCases(broker).send(ORDERS, Duration.ofHours(1));
+        broker.unload(ORDERS);
+        broker.client().produce(ORDERS, 2, 1);
+        long lost = broker.loaded(ORDERS).getLastPosition().getLedgerId();
+        broker.unload(ORDERS);
+        broker.client().produce(ORDERS, 3, 1);
+        broker.unload(ORDERS);
+        broker.broker().getBookKeeperClient().deleteLedger(lost);
+        broker.client().load(ORDERS);
+        RecoveryResource recovery = new RecoveryResource(
+                broker, TopicName.get(ORDERS).getPersistenceNamingEncoding() + "__transaction_buffer");
+        recovery.await("stopped");
+        recovery.skip();
+        String id = running.getTxnID().toString();
+        assertThat(recovery.awaitRecovered().get("inDoubt").toString()).contains(id);
+
+        String commit = TOOL + "end-transaction --commit --transaction '" + id + "'";
+        assertThat(shell.pasteRefused(commit)).contains("Nothing was ended");
+        assertThat(shell.pasteRefused(commit + " --search --yes")).contains("still running it");
+        assertThatThrownBy(() -> recovery.end(id, "commit")).hasMessageContaining("still running it");
+
+        assertThat(broker.loaded(ORDERS).getTransactionBuffer().getOngoingTxnCount())
+                .isEqualTo(1);
+        TransactionClient.abort(running);
+        try (Consumer<Integer> consumer = broker.client().subscribe(ORDERS)) {
+            assertThat(TransactionClient.receive(consumer, 1).get(0).getValue()).isEqualTo(1);
+        }
     }
 
     /** The topic then has 1 outside any transaction, and 2 under the foreign id. */

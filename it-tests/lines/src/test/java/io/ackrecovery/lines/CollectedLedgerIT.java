@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Coordinators;
-import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RecoveryResource;
 import io.ackrecovery.it.support.RunningBroker;
 import java.util.Collections;
@@ -31,10 +30,7 @@ class CollectedLedgerIT {
             coordinators.connect(0);
             RecoveryResource recovery = new RecoveryResource(broker, Coordinators.log(0));
             recovery.await("stopped");
-            var storage = cluster.bookies().get(0).getBookie().getLedgerStorage();
-            storage.flush();
-            storage.forceGC();
-            Pause.until(() -> !storage.isInForceGC());
+            cluster.collectGarbage();
             recovery.skip();
             coordinators.loadEventually(0);
             assertThat(recovery.awaitRecovered().get("inDoubt").toString()).contains(open.toString());

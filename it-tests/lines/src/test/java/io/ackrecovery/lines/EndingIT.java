@@ -251,7 +251,8 @@ class EndingIT {
         brokers.coordinators().loadEventually(0);
         assertThatThrownBy(() -> recovery.end(transaction.toString(), "abort"))
                 .hasMessageContaining("recorded its commit");
-        shell.paste("pulsar-admin ack-recovery end-transaction --commit --transaction '" + transaction + "'");
+        shell.paste("pulsar-admin ack-recovery end-transaction --commit --search --yes --transaction '" + transaction
+                + "'");
         assertThat(brokers.delivered(NEAR + "doubt")).containsExactly(0, 1);
     }
 

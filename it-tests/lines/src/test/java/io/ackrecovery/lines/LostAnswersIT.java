@@ -9,12 +9,14 @@ import static io.ackrecovery.lines.MetadataWrite.COUNTER;
 import static io.ackrecovery.lines.MetadataWrite.DECISION;
 import static io.ackrecovery.lines.MetadataWrite.HAD_TRANSACTIONS;
 import static io.ackrecovery.lines.MetadataWrite.IDLE_CURSOR;
+import static io.ackrecovery.lines.MetadataWrite.KEPT_OPEN;
 import static io.ackrecovery.lines.MetadataWrite.LONG_TRANSACTIONS;
 import static io.ackrecovery.lines.MetadataWrite.LOSSES;
 import static io.ackrecovery.lines.MetadataWrite.LOSSES_DELETION;
 import static io.ackrecovery.lines.MetadataWrite.NODE;
 import static io.ackrecovery.lines.MetadataWrite.NODE_DELETION;
 import static io.ackrecovery.lines.MetadataWrite.REQUIRED_FROM;
+import static io.ackrecovery.lines.MetadataWrite.USED_LEDGER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Throwables;
@@ -251,7 +253,7 @@ class LostAnswersIT {
     /** Without its last ledger, the coordinator stores the counter as it opens the log. Otherwise it does after the replay. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Loses({APPROVED_GAPS, COUNTER})
+    @Loses({APPROVED_GAPS, COUNTER, KEPT_OPEN})
     void aSkipInACoordinator(boolean isLastLedger) throws Exception {
         long id = isLastLedger ? 21 : 20;
         Coordinators coordinators = Coordinators.of(broker.broker());
@@ -269,6 +271,7 @@ class LostAnswersIT {
         assertThat(coordinators.connect(id)).failsWithin(Pause.TIMEOUT);
         ANSWERS.lose(APPROVED_GAPS, Coordinators.log(id));
         ANSWERS.lose(COUNTER, counterAbove(id, last));
+        ANSWERS.loseEach(KEPT_OPEN);
 
         new RecoveryResource(broker, Coordinators.log(id)).skipAll();
 
@@ -276,10 +279,35 @@ class LostAnswersIT {
         TxnID next = coordinators.begin(id);
         coordinators.commit(next);
         assertThat(next.getLeastSigBits()).isGreaterThan(last);
+        assertThat(store.get("/ack-recovery/kept-open/" + id).get()).isPresent();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Loses(USED_LEDGER)
+    void theFirstAppendToACoordinatorsLedger(boolean getsError) throws Exception {
+        long id = getsError ? 23 : 22;
+        Coordinators coordinators = Coordinators.of(broker.broker());
+        coordinators.load(id);
+        ManagedLedger log = coordinators.managedLedger(id);
+        String path = "/ack-recovery/used-ledgers/" + id;
+        if (getsError) {
+            ANSWERS.fail(USED_LEDGER, path);
+        } else {
+            ANSWERS.lose(USED_LEDGER, path);
+        }
+
+        TxnID first = coordinators.begin(id);
+
+        assertThat(store.get(path).get().orElseThrow().getValue())
+                .asString()
+                .isEqualTo(String.valueOf(coordinators.ledgers(id).get(0)));
+        coordinators.commit(first);
+        assertThat(coordinators.managedLedger(id)).isSameAs(log);
     }
 
     @Test
-    @Loses({COUNTER, DECISION})
+    @Loses({COUNTER, DECISION, KEPT_OPEN})
     void theEndOfATransactionFromAnotherPulsarCluster() throws Exception {
         String topic = TOPICS + "foreign";
         HangingCases cases = new HangingCases(broker);
@@ -287,7 +315,7 @@ class LostAnswersIT {
         TxnID foreign = cases.failOver(transaction, 0, 1_000_000);
         client.produce(topic, transaction, 2, 1);
         ANSWERS.lose(COUNTER, counterAbove(0, foreign.getLeastSigBits()));
-        ANSWERS.loseEach(DECISION);
+        ANSWERS.loseEach(DECISION, KEPT_OPEN);
 
         HangingResource api = new HangingResource(broker);
         assertThat(api.send(foreign, "commit", topic)).startsWith("503").contains("may be repeated");

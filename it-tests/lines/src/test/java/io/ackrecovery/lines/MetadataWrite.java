@@ -20,6 +20,8 @@ enum MetadataWrite implements Predicate<Write> {
     FORGOTTEN_DELETION("/ack-recovery/forgotten/", Form.DELETION),
     SAVED_LEDGER("/ack-recovery/saved-ledgers/", Form.NODE),
     DECISION("/ack-recovery/decisions/", Form.NODE),
+    USED_LEDGER("/ack-recovery/used-ledgers/", Form.NODE),
+    KEPT_OPEN("/ack-recovery/kept-open/", Form.NODE),
     LONG_TRANSACTIONS("/ack-recovery/long-transactions/", Form.NODE),
     CLUSTER("/ack-recovery/cluster", Form.NODE),
     NODE("/ack-recovery/nodes/", Form.NODE),

@@ -74,7 +74,13 @@ public enum Fact {
      * This Pulsar cluster has no coordinator with the id's number. Comes with {@link #NEVER_ASSIGNED}, and changes only
      * the advice. Release 1.6.0 refuses this.
      */
-    NO_COORDINATOR;
+    NO_COORDINATOR,
+
+    /**
+     * The coordinator has stored that it may have lost the id's records, or has jumped past the id. The plug-in's
+     * buffers and stores then keep the transaction open. Changes only the advice. Release 1.7.0 refuses this.
+     */
+    KEPT_OPEN;
 
     /** What a coordinator that has the transaction says. */
     public static Fact ofCoordinator(Status status, boolean inDoubt, boolean hasTimedOut) {

@@ -24,6 +24,7 @@ import static io.ackrecovery.store.hanging.Fact.SEARCHED_ALL;
 import static io.ackrecovery.store.hanging.Fact.TERMINATED;
 import static io.ackrecovery.store.hanging.Fact.TIMED_OUT;
 
+import io.ackrecovery.store.internal.CleanUp;
 import io.ackrecovery.store.internal.EndAdvice;
 import io.ackrecovery.store.internal.ScalableState;
 import io.ackrecovery.store.internal.TransactionFacts;
@@ -104,14 +105,22 @@ public final class Ruling {
     /** If both kinds of coordinator have assigned the id, this concerns the transaction of the regular one. */
     private final Basis basis;
 
-    private Ruling(Set<Fact> facts) {
+    private final CleanUp cleanUp;
+
+    private Ruling(Set<Fact> facts, CleanUp cleanUp) {
+        this.cleanUp = cleanUp;
         this.facts = new TransactionFacts(facts);
         scalable = this.facts.scalable();
         basis = weigh();
     }
 
     public static Ruling of(Set<Fact> facts) {
-        return new Ruling(facts);
+        return of(facts, CleanUp.UNKNOWN);
+    }
+
+    /** @param cleanUp changes only the advice */
+    public static Ruling of(Set<Fact> facts, CleanUp cleanUp) {
+        return new Ruling(facts, cleanUp);
     }
 
     /** An abort marker counts least, because a broker also writes one for each transaction that it takes for a leftover. */
@@ -239,7 +248,7 @@ public final class Ruling {
 
     /** What the tools say about the ends. Its type is internal, and no part of the API. */
     public EndAdvice advice() {
-        return new EndAdvice(this, facts, reasonToRelease());
+        return new EndAdvice(this, facts, reasonToRelease(), cleanUp);
     }
 
     /** The section of the manual with the steps and the rarer cases, relative to the release. */
@@ -312,8 +321,8 @@ public final class Ruling {
     }
 
     /**
-     * Whether this end may be stored, for which the regular coordinator's counter must pass the id. Its low-water mark
-     * then aborts the other transactions of a scalable coordinator. So these claim their id only if a topic would hide
+     * Whether this end may be stored, for which the regular coordinator's counter must pass the id. With Pulsar's own
+     * buffer, its low-water mark then aborts the other transactions of a scalable coordinator. So these claim their id only if a topic would hide
      * future messages with it, or if only the stored decision can show that a topic was given up.
      */
     public boolean claimsId(Decision end) {

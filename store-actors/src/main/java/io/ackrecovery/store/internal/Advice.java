@@ -116,9 +116,10 @@ public record Advice(List<Step> steps) {
             boolean isRetrying,
             boolean isSkippable,
             @Nullable Long ledger,
-            Disks disks) {
+            Disks disks,
+            CleanUp cleanUp) {
         public Known(boolean isRetrying, boolean isSkippable, @Nullable Long ledger) {
-            this(isRetrying, isSkippable, ledger, Disks.UNKNOWN);
+            this(isRetrying, isSkippable, ledger, Disks.UNKNOWN, CleanUp.UNKNOWN);
         }
 
         /** For a tool that has read the log itself, and has no status of a recovery. */
@@ -169,7 +170,10 @@ public record Advice(List<Step> steps) {
         if (known.disks().callForRepair(problem)) {
             steps.add(BookieAdvice.REPAIR);
         } else if (known.isSkippable()) {
-            steps.add(new Step("Otherwise skip the data for good.", beforeSkip(log.kind(), false), log.skip("skip")));
+            steps.add(new Step(
+                    "Otherwise skip the data for good.",
+                    beforeSkip(log.kind(), false, known.cleanUp()),
+                    log.skip("skip")));
         }
         return new Advice(steps);
     }
@@ -208,7 +212,7 @@ public record Advice(List<Step> steps) {
                         known.isSkippable() && known.disks() == Disks.UNKNOWN
                                 ? new Step(
                                         "If its storage is gone for good, skip the unavailable entries.",
-                                        beforeSkip(log.kind(), true),
+                                        beforeSkip(log.kind(), true, known.cleanUp()),
                                         log.skip("skip --unavailable"))
                                 : BookieAdvice.REPAIR);
             default -> List.of(forBlockedThread());
@@ -220,7 +224,7 @@ public record Advice(List<Step> steps) {
      *
      * @param mayReturn whether the data is only unavailable
      */
-    public static List<String> beforeSkip(LogKind kind, boolean mayReturn) {
+    public static List<String> beforeSkip(LogKind kind, boolean mayReturn, CleanUp cleanUp) {
         List<String> warnings = new ArrayList<>();
         warnings.add(
                 switch (kind) {
@@ -235,7 +239,7 @@ public record Advice(List<Step> steps) {
             warnings.add(
                     "The transactional messages in the gap stay hidden, also committed ones, even if the storage returns.");
         }
-        warnings.addAll(Caution.lines(new Caution.Skip(kind, mayReturn)));
+        warnings.addAll(Caution.lines(new Caution.Skip(kind, mayReturn, cleanUp)));
         return List.copyOf(warnings);
     }
 

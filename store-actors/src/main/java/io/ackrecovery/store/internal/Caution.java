@@ -3,6 +3,7 @@ package io.ackrecovery.store.internal;
 import static io.ackrecovery.store.hanging.Decision.ABORT;
 import static io.ackrecovery.store.hanging.Decision.COMMIT;
 import static io.ackrecovery.store.hanging.Fact.IN_DOUBT;
+import static io.ackrecovery.store.hanging.Fact.KEPT_OPEN;
 import static io.ackrecovery.store.hanging.Fact.MESSAGES_LATE;
 import static io.ackrecovery.store.hanging.Fact.MESSAGES_OPEN;
 import static io.ackrecovery.store.hanging.Fact.NEVER_ASSIGNED;
@@ -16,6 +17,7 @@ import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.Ruling;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +40,8 @@ public enum Caution {
             "Find out how it has ended elsewhere",
             "The id probably comes from another Pulsar cluster, after a migration or failover, and may have been"
                     + " committed there. First ask that cluster's coordinator, then the application."
-                    + " Neither 'not found' nor an unanswered commit means aborted."),
+                    + " Neither 'not found' nor an unanswered commit means aborted."
+                    + " After a migration, restart the clients with the service URL of this Pulsar cluster."),
 
     SEARCH_IF_LOG_WAS_CUT(
             onEnd(end -> end.facts().isForeign() && !end.facts().has(SEARCHED_ALL, NO_COORDINATOR)),
@@ -51,33 +54,37 @@ public enum Caution {
             "The coordinator may have lost its log, because an id that it has not assigned was committed."
                     + " After a migration, another Pulsar cluster may also have committed this one."),
 
-    STOP_CLIENTS_FOR_JUMP(
-            onEnd(end -> end.facts().isUnassigned() && !end.facts().has(NO_COORDINATOR)),
-            "Stop transactional clients, and keep them stopped",
-            "until find-hanging and audit list no more unassigned ids",
-            "At the first end, the coordinator's counter jumps past them, and Pulsar can then abort the others."
-                    + " After a migration, start the clients with the service URL of this Pulsar cluster."),
-
-    DO_NOT_ADD_COORDINATOR(
-            onEnd(end -> end.facts().has(NO_COORDINATOR) && end.ruling().claimsId(end.decision())),
-            "Do not add the id's coordinator with scale-transactionCoordinators",
-            "as long as a topic retains the transaction's messages or remembers its abort",
-            "That coordinator does not exist here. It would assign the id again, and the topic can hide the new"
-                    + " messages even after a confirmed commit."
-                    + " After a migration, restart the clients with the service URL of this Pulsar cluster."),
-
     STOP_CLIENTS(
-            step -> losesRecordsOfCoordinator(step) || (step instanceof End end && end.meetsLowWaterMark()),
+            onEnd(End::meetsLowWaterMark),
             "Stop transactional clients, and keep them stopped",
-            "until both find-hanging and audit say that no hanging transaction was found",
+            Caution.UNTIL_NONE_HANGS,
             "When a later transaction ends, Pulsar can abort one that its coordinator has forgotten, even a committed one."),
 
+    STOP_CLIENTS_ON_STOCK(
+            step -> step.keeper().equals(Optional.of(CleanUp.ABORTS)),
+            "Stop transactional clients, and keep them stopped",
+            Caution.UNTIL_NONE_HANGS,
+            "Pulsar's own transaction buffer or pending-ack store runs here. When a later transaction ends, it can"
+                    + " abort one that its coordinator does not have, even a committed one."),
+
+    STOP_CLIENTS_IF_STOCK(
+            step -> step.keeper().equals(Optional.of(CleanUp.UNKNOWN)),
+            "If Pulsar's own transaction buffer or pending-ack store runs, keep transactional clients stopped",
+            Caution.UNTIL_NONE_HANGS,
+            "It can abort a committed transaction. The command without --yes says whether one runs."),
+
     NO_STOCK_BROKER(
-            step -> losesRecordsOfCoordinator(step)
-                    || (step instanceof End end && end.facts().is(IN_DOUBT)),
+            step -> hasDoubts(step) && !step.keeper().equals(Optional.of(CleanUp.KEEPS)),
             "Every broker must have the plug-in",
             "until no transaction is in doubt",
             "A stock broker aborts those at their timeout, even committed ones."),
+
+    CLIENTS_MAY_RUN(
+            step -> step.keeper().equals(Optional.of(CleanUp.KEEPS)),
+            "Every broker must have the plug-in's three providers, of a later release than 1.7.0,",
+            Caution.UNTIL_NONE_HANGS,
+            "Transactional clients can then keep running, because the plug-in keeps these transactions open."
+                    + " Other brokers can abort them, even committed ones."),
 
     NO_FAILOVER(
             Caution::losesRecordsOfCoordinator,
@@ -117,23 +124,51 @@ public enum Caution {
             "Pulsar deletes the only record of its commit, after 15 minutes by default."),
 
     STOP_SCALABLE_CLIENTS(
-            onEnd(end -> end.facts().isScalable() && end.movesCounter()),
+            onEnd(end -> end.facts().isScalable() && end.movesCounter() && end.cleanUp() != CleanUp.KEEPS),
             "Stop the clients of its scalable coordinator, end their committed transactions first, and keep them stopped",
             "until they use only scalable topics",
-            "Once the regular coordinator's counter jumps, Pulsar may abort their other transactions in regular"
-                    + " topics, also committed and future ones.");
+            "Once the regular coordinator's counter jumps, Pulsar's own transaction buffer and pending-ack store may"
+                    + " abort their other transactions in regular topics, also committed and future ones.");
+
+    private static final String UNTIL_NONE_HANGS =
+            "until both find-hanging and audit say that no hanging transaction was found";
 
     /** A step that cannot be undone, with the facts that decide its cautions. */
-    public sealed interface Step {}
+    public sealed interface Step {
+
+        /** What becomes of the {@link KeptIds} that this step creates or meets. Empty if there are none. */
+        Optional<CleanUp> keeper();
+    }
 
     /** @param mayReturn whether the data is only unavailable */
-    public record Skip(LogKind kind, boolean mayReturn) implements Step {}
+    public record Skip(LogKind kind, boolean mayReturn, CleanUp cleanUp) implements Step {
+
+        @Override
+        public Optional<CleanUp> keeper() {
+            return kind == LogKind.COORDINATOR ? Optional.of(cleanUp) : Optional.empty();
+        }
+    }
 
     /** @param mayForget whether a coordinator loses records of transactions */
-    public record Repair(boolean mayForget) implements Step {}
+    public record Repair(boolean mayForget, CleanUp cleanUp) implements Step {
+
+        @Override
+        public Optional<CleanUp> keeper() {
+            return mayForget ? Optional.of(cleanUp) : Optional.empty();
+        }
+    }
 
     /** The commit or abort of a hanging transaction. */
-    record End(TransactionFacts facts, Ruling ruling, Decision decision) implements Step {
+    record End(TransactionFacts facts, Ruling ruling, Decision decision, CleanUp cleanUp) implements Step {
+
+        /** The transactions of a scalable coordinator have their own caution unless they are kept. */
+        @Override
+        public Optional<CleanUp> keeper() {
+            boolean hasKeptIds = facts.is(IN_DOUBT) || (facts.isGone() && facts.has(KEPT_OPEN)) || movesCounter();
+            return hasKeptIds && (!facts.isScalable() || cleanUp == CleanUp.KEEPS)
+                    ? Optional.of(cleanUp)
+                    : Optional.empty();
+        }
 
         /** A broker that doubts the counter reports such an id as forgotten too. */
         boolean movesCounter() {
@@ -144,14 +179,14 @@ public enum Caution {
         }
 
         /**
-         * Whether Pulsar's clean-up can abort committed messages: those of this transaction, or after a loss, those of
+         * Whether the clean-up of any broker can abort committed messages: those of this transaction, or after a loss, those of
          * others that the tools have not seen yet. The clean-up follows a stored commit.
          */
         boolean meetsLowWaterMark() {
             boolean hasMessagesAtRisk =
                     facts.has(MESSAGES_OPEN, MESSAGES_LATE) && ruling.offers(COMMIT) && !facts.has(OPERATOR_COMMIT);
-            boolean isForgotten = facts.isGone() && !facts.has(NEVER_ASSIGNED);
-            return facts.is(IN_DOUBT) || (isForgotten && (facts.hasLostRecords() || hasMessagesAtRisk));
+            boolean isForgotten = facts.isGone() && !facts.has(NEVER_ASSIGNED, KEPT_OPEN);
+            return isForgotten && (facts.hasLostRecords() || hasMessagesAtRisk);
         }
     }
 
@@ -182,6 +217,11 @@ public enum Caution {
     private static boolean losesRecordsOfCoordinator(Step step) {
         return (step instanceof Skip skip && skip.kind() == LogKind.COORDINATOR)
                 || (step instanceof Repair repair && repair.mayForget());
+    }
+
+    private static boolean hasDoubts(Step step) {
+        return losesRecordsOfCoordinator(step)
+                || (step instanceof End end && end.facts().is(IN_DOUBT));
     }
 
     /** Those that apply to any of these steps, in the order of the table. */

@@ -20,14 +20,11 @@ import java.util.stream.Stream;
  *
  * @param reasonToRelease why a commit does not apply the acknowledgements, as a clause
  */
-public record EndAdvice(Ruling ruling, TransactionFacts facts, Optional<String> reasonToRelease) {
+public record EndAdvice(Ruling ruling, TransactionFacts facts, Optional<String> reasonToRelease, CleanUp cleanUp) {
 
     /** The released text {@link #unexamined} has these, and the released effect of an end has the others. */
-    private static final Set<Caution> ABOUT_ORIGIN = EnumSet.of(
-            Caution.ASK_OTHER_CLUSTER,
-            Caution.SEARCH_IF_LOG_WAS_CUT,
-            Caution.LOG_MAY_BE_LOST,
-            Caution.STOP_CLIENTS_FOR_JUMP);
+    private static final Set<Caution> ABOUT_ORIGIN =
+            EnumSet.of(Caution.ASK_OTHER_CLUSTER, Caution.SEARCH_IF_LOG_WAS_CUT, Caution.LOG_MAY_BE_LOST);
 
     private static final String JUMPS = "The coordinator's counter jumps far beyond this id, unless it already has.";
 
@@ -78,7 +75,7 @@ public record EndAdvice(Ruling ruling, TransactionFacts facts, Optional<String> 
     }
 
     private Caution.End end(Decision decision) {
-        return new Caution.End(facts, ruling, decision);
+        return new Caution.End(facts, ruling, decision, cleanUp);
     }
 
     /** What the tools have not seen. */
@@ -110,9 +107,8 @@ public record EndAdvice(Ruling ruling, TransactionFacts facts, Optional<String> 
         return (end == COMMIT ? effectOfCommit() : effectOfAbort()) + (announcesJump(end) ? " " + JUMPS : "");
     }
 
-    /** For an unassigned id, a caution already says so. */
     private boolean announcesJump(Decision end) {
-        return end(end).movesCounter() && !facts.isUnassigned();
+        return end(end).movesCounter();
     }
 
     private String effectOfCommit() {

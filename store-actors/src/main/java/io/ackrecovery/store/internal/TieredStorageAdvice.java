@@ -50,7 +50,7 @@ public record TieredStorageAdvice(String storage) {
         if (known.isSkippable()) {
             steps.add(new Step(
                     "If the objects are gone for good, skip their entries.",
-                    Advice.beforeSkip(log.kind(), known.isRetrying()),
+                    Advice.beforeSkip(log.kind(), known.isRetrying(), known.cleanUp()),
                     log.skip(known.isRetrying() ? "skip --unavailable" : "skip")));
         }
         return new Advice(steps);

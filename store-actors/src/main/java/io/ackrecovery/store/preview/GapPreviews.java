@@ -4,6 +4,7 @@ import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.PendingAckLogs;
 import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.CleanUp;
 import io.ackrecovery.store.internal.Plural;
 import io.ackrecovery.store.record.OpenTransaction;
 import io.ackrecovery.store.replay.LogReplay;
@@ -112,7 +113,7 @@ public final class GapPreviews implements LossPreviews {
     }
 
     private List<String> notes(LogGap gap, boolean mayHeal) {
-        List<String> notes = new ArrayList<>(Advice.beforeSkip(LogKind.PENDING_ACKS, mayHeal));
+        List<String> notes = new ArrayList<>(Advice.beforeSkip(LogKind.PENDING_ACKS, mayHeal, CleanUp.UNKNOWN));
         notes.addAll(List.of(LossPreview.UNKNOWN_TRANSACTIONS, EFFECT_ON_OPEN_TRANSACTIONS));
         if (gap.entries() == LogGap.UNKNOWN) {
             notes.add("The number of lost entries is unknown: the ledger was never closed.");

@@ -363,7 +363,7 @@ class RulingTest {
         List<Fact> others = Stream.of(Fact.values())
                 .filter(fact ->
                         !coordinators().contains(fact) && !scalableRecords().contains(fact) && !given.contains(fact))
-                .filter(fact -> fact != Fact.ENTRIES_LOST && fact != Fact.NO_COORDINATOR)
+                .filter(fact -> fact != Fact.ENTRIES_LOST && fact != Fact.NO_COORDINATOR && fact != Fact.KEPT_OPEN)
                 .toList();
         assertThat(IntStream.range(0, 1 << others.size())
                         .mapToObj(subset -> Fact.union(

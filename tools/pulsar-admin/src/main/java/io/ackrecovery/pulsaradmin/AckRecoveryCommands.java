@@ -38,7 +38,6 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
     private static final String KIND = "--kind";
     private static final List<String> KINDS = List.of("subscription", "transaction_buffer", "transaction_coordinator");
     private static final String NO_MATCH = "No recovery matches; a broker only has those of loaded topics";
-    private static final String RECOVERED = "recovered";
 
     /** Without a topic, these commands cover all brokers only on request. */
     private static final List<String> CHANGES = List.of("retry", "skip");
@@ -177,10 +176,7 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
                                         "First read all logs of the Pulsar cluster for its participants and markers",
                                         SEARCH),
                                 flag("End it although messages can be lost", ACCEPT_LOSS),
-                                flag(
-                                        "End it; otherwise only show what it holds. A transaction in doubt ends at once, without"
-                                                + " --yes, unless --topics, --search, --give-up or --accept-loss is given",
-                                        YES)),
+                                flag("End it; otherwise only show what it holds", YES)),
                         out,
                         AckRecoveryCommands::endTransaction));
     }
@@ -293,21 +289,9 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
         if (transaction == null || commit == abort && (commit || isSet(options, YES))) {
             throw refusal("Specify --transaction, and either --commit or --abort");
         }
-        boolean mayBeInDoubt = commit != abort
-                && options.get(TOPICS) == null
-                && Stream.of(YES, GIVE_UP, SEARCH, ACCEPT_LOSS).noneMatch(flag -> isSet(options, flag));
-        if (mayBeInDoubt && endInDoubt(transaction, options, recoveries, out)) {
-            return;
-        }
         if (!RecoveryFilter.of(options).isEmpty() || options.get(Scope.BROKER) != null) {
-            if (mayBeInDoubt) {
-                recoveries.requireComplete();
-            }
             throw refusal(
-                    (mayBeInDoubt
-                                    ? "Transaction " + transaction + " is not in doubt in any recovery that matches. "
-                                    : "")
-                            + "A hanging transaction ends everywhere: use --topics, not --topic, --subscription, --namespace or --broker");
+                    "A transaction ends everywhere: use --topics, not --topic, --subscription, --namespace or --broker");
         }
         List<String> topics = options.get(TOPICS) instanceof String list ? EndHanging.parseTopics(list) : List.of();
         new EndHanging(
@@ -321,39 +305,12 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
                 .run(
                         commit == abort ? Optional.empty() : Optional.of(commit ? EndHanging.COMMIT : EndHanging.ABORT),
                         isSet(options, YES));
-        if (mayBeInDoubt) {
-            // For a script, success of this form means that the transaction has ended.
-            throw refusal("Transaction " + transaction + " is not in doubt; a hanging one ends only with --yes");
+        if (commit != abort
+                && options.get(TOPICS) == null
+                && Stream.of(YES, GIVE_UP, SEARCH, ACCEPT_LOSS).noneMatch(flag -> isSet(options, flag))) {
+            // A script may take the success of this form for the end of the transaction.
+            throw refusal("A transaction ends only with --yes. For one that is in doubt, also add --search");
         }
-    }
-
-    /** Needs no confirmation. Returns false if no recovery that matches has the transaction in doubt. */
-    private static boolean endInDoubt(
-            String transaction, Map<String, Object> options, Recoveries recoveries, Output out) throws Exception {
-        for (JsonNode recovery : recoveries.find(RecoveryFilter.of(options), RECOVERED)) {
-            if (!mayHaveDoubts(recovery)) {
-                continue;
-            }
-            for (JsonNode doubtful : recoveries.details(recovery).path("inDoubt")) {
-                if (doubtful.asText().equals(transaction)) {
-                    List<String> lasting = Cautions.ofDoubts(recoveries.api(), recovery);
-                    recoveries.end(recovery, transaction, isSet(options, COMMIT));
-                    out.note("Transaction " + transaction + " has ended in " + Output.name(recovery));
-                    lasting.forEach(caution -> out.wrap("  ", caution));
-                    return true;
-                }
-            }
-        }
-        return false;
-    }
-
-    /** Saves a request for each healthy topic and each subscription. A coordinator's doubts can outlast its gaps. */
-    private static boolean mayHaveDoubts(JsonNode recovery) {
-        return switch (recovery.path("kind").asText()) {
-            case "subscription" -> false;
-            case "transaction_buffer" -> recovery.path("gapCount").asInt() > 0;
-            default -> true;
-        };
     }
 
     /** Loses nothing, so it takes any number of topics. */

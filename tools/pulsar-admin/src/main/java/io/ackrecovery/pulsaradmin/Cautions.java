@@ -29,7 +29,7 @@ final class Cautions {
     }
 
     /** What holds while this recovery has transactions in doubt, and after their end. */
-    static List<String> ofDoubts(BrokerApi api, JsonNode recovery) throws Exception {
+    private static List<String> ofDoubts(BrokerApi api, JsonNode recovery) throws Exception {
         if (!recovery.path("kind").asText().equals("transaction_coordinator")) {
             return List.of();
         }
@@ -42,7 +42,7 @@ final class Cautions {
         }
     }
 
-    /** The command for a transaction in doubt acts at once, so the list of those must have its cautions. */
+    /** These hold before any command is run, so the list of the transactions in doubt has them. */
     static void printForDoubts(BrokerApi api, List<JsonNode> recoveries, Output out) throws Exception {
         Set<String> cautions = new LinkedHashSet<>();
         for (JsonNode recovery : recoveries) {

@@ -10,7 +10,8 @@ import org.apache.pulsar.client.admin.PulsarAdminException;
 final class NewerFacts {
 
     /** The newest first. */
-    private static final List<String> OPTIONAL = List.of("no_coordinator", "entries_lost", "search_failed");
+    private static final List<String> OPTIONAL =
+            List.of("kept_open", "no_coordinator", "entries_lost", "search_failed");
 
     @FunctionalInterface
     interface Call<T> {

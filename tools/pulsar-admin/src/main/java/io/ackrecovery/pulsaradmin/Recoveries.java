@@ -140,10 +140,6 @@ final class Recoveries {
         api.post(path(recovery, "/skip"), "{\"preview\":" + preview.get("preview") + "}");
     }
 
-    void end(JsonNode recovery, String transaction, boolean commit) throws Exception {
-        api.post(path(recovery, commit ? "/commit" : "/abort"), "{\"transaction\":\"" + transaction + "\"}");
-    }
-
     private String path(JsonNode recovery, String command) throws Exception {
         return scope().path(recovery, command);
     }

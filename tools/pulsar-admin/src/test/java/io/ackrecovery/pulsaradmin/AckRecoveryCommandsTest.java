@@ -342,22 +342,14 @@ class AckRecoveryCommandsTest {
     }
 
     @Test
-    void withoutAConfirmationEndsOnlyATransactionInDoubt() throws Exception {
-        scriptHanging("a", "commit_marker");
+    void withoutAConfirmationNothingEndsAndAScriptFails() throws Exception {
+        scriptHanging("a", "in_doubt");
         scriptHanging("b", "commit_marker");
-        broker.on(
-                        "GET recoveries?scope=node&phase=recovered",
-                        200,
-                        page("null", recovery("orders", "billing", "recovered")))
-                .on("GET " + LOG, 200, "{\"inDoubt\": [\"(0,2)\"]}")
-                .on("POST " + LOG + "/commit", 202, "{}");
 
-        assertFails("is not in doubt", "end-transaction", Map.of("--transaction", "(0,1)", "--commit", true));
+        assertFails("only with --yes", "end-transaction", Map.of("--transaction", "(0,1)", "--commit", true));
         assertThat(run("end-transaction", Map.of("--transaction", "(0,1)", "--topics", "", "--commit", true)))
                 .contains("Nothing was ended");
         assertThat(ends()).isEmpty();
-        run("end-transaction", Map.of("--transaction", "(0,2)", "--commit", true));
-        assertThat(ends()).containsExactly("commit");
     }
 
     @Test
@@ -489,20 +481,6 @@ class AckRecoveryCommandsTest {
                 .on("GET hanging/now?broker=b", 404, "{\"error\":\"no such path\"}")
                 .on("GET brokers/b/hanging", 502, "{}");
         assertThat(run("find-hanging", Map.of())).startsWith("No hanging transaction");
-    }
-
-    @Test
-    void endsATransactionInDoubtOnAnotherBroker() throws Exception {
-        scriptForwarding();
-        broker.on("GET recoveries?scope=brokers&phase=recovered", 200, page("null", """
-                {"id": "healthy", "kind": "transaction_buffer", "gapCount": 0, "node": "a"},
-                {"id": "skipped", "kind": "transaction_buffer", "gapCount": 1, "node": "b"}
-                """))
-                .on("GET brokers/b/recoveries/skipped", 200, "{\"inDoubt\": [\"(0,2)\"]}")
-                .on("POST brokers/b/recoveries/skipped/abort", 202, "{}");
-
-        assertThat(run("end-transaction", Map.of("--transaction", "(0,2)", "--abort", true)))
-                .contains("has ended");
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.CleanUp;
 import io.ackrecovery.store.internal.Problem;
 import java.util.Iterator;
 import java.util.List;
@@ -35,7 +36,7 @@ class AdviceCommandsTest {
                                 .isEqualTo(
                                         words.contains("--snapshot")
                                                 ? Advice.beforeSkipOfSnapshot()
-                                                : Advice.beforeSkip(kind, isRetrying));
+                                                : Advice.beforeSkip(kind, isRetrying, CleanUp.UNKNOWN));
                         assertThat(step.text()).contains(step.warnings()).endsWith("Omit --yes for a preview.");
                     }
                 }

@@ -13,6 +13,7 @@ import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.hanging.Ruling;
 import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.store.internal.Caution;
+import io.ackrecovery.store.internal.CleanUp;
 import io.ackrecovery.store.internal.EndAdvice;
 import io.ackrecovery.store.record.TxnId;
 import java.io.ByteArrayOutputStream;
@@ -150,22 +151,12 @@ class FindingsTest {
                 "kind", "transaction_coordinator",
                 "topic", "persistent://pulsar/system/transaction_coordinator_assign-partition-0",
                 "inDoubt", List.of("(0,900)"));
-        for (String query : List.of("", "&phase=recovered")) {
-            answer(
-                    "GET recoveries?scope=node&namespace=pulsar%2Fsystem" + query,
-                    Map.of("recoveries", List.of(coordinator)));
-        }
+        answer("GET recoveries?scope=node&namespace=pulsar%2Fsystem", Map.of("recoveries", List.of(coordinator)));
         answer("GET recoveries/log", coordinator);
-        answer("POST recoveries/log/commit", Map.of());
         answer(rulingRequest("in_doubt"), view(ruling("in_doubt")));
 
-        assertThat(List.of(
-                        run("status", Map.of("--namespace", "pulsar/system")),
-                        run(
-                                "end-transaction",
-                                Map.of("--namespace", "pulsar/system", "--transaction", "(0,900)", "--commit", true))))
-                .map(Printed::cautions)
-                .containsOnly("STOP_CLIENTS NO_STOCK_BROKER");
+        assertThat(Printed.cautions(run("status", Map.of("--namespace", "pulsar/system"))))
+                .isEqualTo("STOP_CLIENTS_IF_STOCK NO_STOCK_BROKER");
     }
 
     @Test
@@ -244,7 +235,7 @@ class FindingsTest {
                         "gap",
                         Map.of("where", "ledger 52 from entry 0", "entries", 4),
                         "notes",
-                        Advice.beforeSkip(log, mayReturn)));
+                        Advice.beforeSkip(log, mayReturn, CleanUp.UNKNOWN)));
         answer("POST recoveries/log/skip", Map.of());
         return kind;
     }
@@ -373,12 +364,12 @@ class FindingsTest {
                         "findings",
                         List.of(Map.of("summary", "1 coordinator is full.")),
                         "checked",
-                        List.of("Examined 2 brokers.", Caution.DO_NOT_ADD_COORDINATOR.line())));
+                        List.of("Examined 2 brokers.", Caution.NO_FAILOVER.line())));
 
         String output = run("diagnose", Map.of());
 
         assertThat(output).contains("1 coordinator is full.").doesNotContain("Examined");
-        assertThat(Printed.cautions(output)).isEqualTo("DO_NOT_ADD_COORDINATOR");
+        assertThat(Printed.cautions(output)).isEqualTo("NO_FAILOVER");
     }
 
     private static void answer(String request, Object body) {

@@ -11,9 +11,10 @@ import io.ackrecovery.admin.recoveries.Request;
 import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.internal.loss.CopyFacts;
+import io.ackrecovery.pulsar.logs.CleanUps;
 import io.ackrecovery.pulsar.logs.SnapshotScans;
-import io.ackrecovery.pulsar.logs.StoredDecisions;
 import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.internal.CleanUp;
 import io.ackrecovery.store.record.TxnId;
 import java.time.Duration;
 import java.util.List;
@@ -135,13 +136,15 @@ record BrokerSources(
         CompletionStage<Gathered> answers =
                 brokers.askAll(count -> DiagnosisRequests.aboutBroker(onlyCoordinators, caller));
         CompletableFuture<Optional<BookieFacts>> bookies = orEmpty(fromMetadata(() -> BookieFacts.of(broker)));
-        CompletableFuture<List<Long>> decided = onlyCoordinators
-                ? CompletableFuture.completedFuture(List.of())
-                : fromMetadata(() -> StoredDecisions.of(broker).coordinators()).exceptionally(failure -> List.of());
         return orEmpty(partitions(Investigation.COORDINATORS).thenApply(List::size))
                 .thenCompose(coordinators -> bookies.thenCombineAsync(
                         answers, (listed, gathered) -> ClusterFacts.of(gathered, listed, coordinators), thread))
-                .thenCombine(decided, ClusterFacts::withDecisionsIn);
+                .thenApply(facts -> facts.with(cleanUp()));
+    }
+
+    @Override
+    public CleanUp cleanUp() {
+        return CleanUps.of(broker);
     }
 
     private static <T> CompletableFuture<Optional<T>> orEmpty(CompletableFuture<T> facts) {

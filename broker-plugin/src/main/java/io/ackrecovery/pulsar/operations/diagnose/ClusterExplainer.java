@@ -6,7 +6,6 @@ import io.ackrecovery.admin.diagnose.Diagnosis;
 import io.ackrecovery.admin.internal.ClusterDiagnosis;
 import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.store.internal.BookieAdvice;
-import io.ackrecovery.store.internal.Caution;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -47,7 +46,6 @@ record ClusterExplainer(ClusterFacts seen, long now) {
                 .ifPresent(all -> lines.add("Transaction coordinators: "
                         + sum(broker -> broker.transactions().readyCoordinators()) + " of " + all
                         + " are loaded. A client with transactions loads all."));
-        seen.coordinators().ifPresent(all -> lines.addAll(aboutMissingCoordinators(all)));
         int unchecked = sum(broker -> broker.transactions().isChecked() ? 0 : 1);
         if (unchecked > 0) {
             lines.add("Not checked: hanging transactions on " + count(unchecked, "broker", "brokers")
@@ -59,19 +57,6 @@ record ClusterExplainer(ClusterFacts seen, long now) {
         lines.add(
                 "Not checked: slow consumers, scalable topics, topic policies and most stored data. audit reads the logs.");
         return lines;
-    }
-
-    /** This caution outlasts the findings of its transactions. It is no finding itself, because nothing is wrong yet. */
-    private List<String> aboutMissingCoordinators(int existing) {
-        List<String> missing = seen.decidedCoordinators().stream()
-                .filter(id -> id >= existing)
-                .map(String::valueOf)
-                .toList();
-        return missing.isEmpty()
-                ? List.of()
-                : List.of(Caution.DO_NOT_ADD_COORDINATOR.line()
-                        + " An operator has ended a transaction with an id of coordinator " + Draft.list(missing)
-                        + ".");
     }
 
     private int sum(ToIntFunction<BrokerFacts> number) {

@@ -4,6 +4,7 @@ import io.ackrecovery.admin.brokers.Gathered;
 import io.ackrecovery.admin.recoveries.Json;
 import io.ackrecovery.log.internal.loss.CopyFacts;
 import io.ackrecovery.log.internal.loss.EmptiedBookies;
+import io.ackrecovery.store.internal.CleanUp;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
  * @param missing see {@link Gathered#missing}
  * @param bookies empty if the metadata store has not answered, like {@code coordinators}
  * @param coordinators the number of configured coordinators
- * @param decidedCoordinators those of which an operator has ended a transaction, whether they exist or not
+ * @param cleanUp that of the broker that diagnoses
  */
 record ClusterFacts(
         List<BrokerFacts> brokers,
@@ -29,27 +30,27 @@ record ClusterFacts(
         Optional<Integer> coordinators,
         EmptiedBookies emptied,
         boolean hasSearched,
-        List<Long> decidedCoordinators) {
+        CleanUp cleanUp) {
 
     ClusterFacts(
             List<BrokerFacts> brokers,
             SortedMap<String, String> missing,
             Optional<BookieFacts> bookies,
             Optional<Integer> coordinators) {
-        this(brokers, missing, bookies, coordinators, EmptiedBookies.NONE, false, List.of());
+        this(brokers, missing, bookies, coordinators, EmptiedBookies.NONE, false, CleanUp.UNKNOWN);
     }
 
     ClusterFacts with(EmptiedBookies found) {
-        return new ClusterFacts(brokers, missing, bookies, coordinators, found, true, decidedCoordinators);
+        return new ClusterFacts(brokers, missing, bookies, coordinators, found, true, cleanUp);
     }
 
     /** With the result of a search that an earlier diagnosis has run. */
     ClusterFacts withEarlier(EmptiedBookies found) {
-        return new ClusterFacts(brokers, missing, bookies, coordinators, found, false, decidedCoordinators);
+        return new ClusterFacts(brokers, missing, bookies, coordinators, found, false, cleanUp);
     }
 
-    ClusterFacts withDecisionsIn(List<Long> decided) {
-        return new ClusterFacts(brokers, missing, bookies, coordinators, emptied, hasSearched, decided);
+    ClusterFacts with(CleanUp known) {
+        return new ClusterFacts(brokers, missing, bookies, coordinators, emptied, hasSearched, known);
     }
 
     static ClusterFacts of(Gathered gathered, Optional<BookieFacts> bookies, Optional<Integer> coordinators) {

@@ -263,7 +263,7 @@ record ClusterFindings(ClusterFacts seen) {
         } else if (group.lacksBookies() && !group.stopped()) {
             draft.ends(RecoveryFindings.LEDGER_POSSIBLE, null);
         } else {
-            draft.steps(RecoveryFindings.advice(first, failure));
+            draft.steps(RecoveryFindings.advice(first, failure, seen.cleanUp()));
         }
         boolean needsOperator = group.stopped() && !group.waitsForOwner();
         if (group.count() > 1) {

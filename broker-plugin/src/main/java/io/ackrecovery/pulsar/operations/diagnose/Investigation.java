@@ -141,6 +141,7 @@ final class Investigation {
                                 damage,
                                 blocked,
                                 omitted.stream().sorted().toList(),
+                                sources.cleanUp(),
                                 false))));
     }
 

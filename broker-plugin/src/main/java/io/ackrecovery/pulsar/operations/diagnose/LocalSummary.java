@@ -7,6 +7,7 @@ import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.cluster.BrokerPeers;
 import io.ackrecovery.pulsar.guard.BypassedGuards;
+import io.ackrecovery.pulsar.logs.CleanUps;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.pulsar.operations.diagnose.BrokerFacts.Held;
 import io.ackrecovery.pulsar.operations.diagnose.BrokerFacts.Sample;
@@ -16,6 +17,7 @@ import io.ackrecovery.pulsar.operations.hanging.access.Requests;
 import io.ackrecovery.pulsar.runtime.DiagnoseSettings;
 import io.ackrecovery.store.hanging.Ruling;
 import io.ackrecovery.store.internal.Caution;
+import io.ackrecovery.store.internal.CleanUp;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -135,14 +137,14 @@ record LocalSummary(
                 sample(old, false),
                 report.notKnown(),
                 hasSkipped.test(ready),
-                lastingCautions(report));
+                lastingCautions(report, CleanUps.of(broker)));
     }
 
-    static List<String> lastingCautions(HangingReport report) {
+    static List<String> lastingCautions(HangingReport report, CleanUp cleanUp) {
         return report.transactions().stream()
                 .map(HangingReport.Hanging::facts)
                 .distinct()
-                .flatMap(facts -> Ruling.of(Requests.facts(facts)).advice().cautions().stream())
+                .flatMap(facts -> Ruling.of(Requests.facts(facts), cleanUp).advice().cautions().stream())
                 .filter(Caution::lasts)
                 .distinct()
                 .sorted()

@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.operations.diagnose;
 import io.ackrecovery.log.internal.loss.CopyFacts;
 import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionLookup;
 import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.internal.CleanUp;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +32,7 @@ record Observations(
         Optional<LedgerChecks.Snapshots> snapshots,
         Map<String, CopyFacts> obstacles,
         List<String> omitted,
+        CleanUp cleanUp,
         boolean isForTenant) {
 
     /**

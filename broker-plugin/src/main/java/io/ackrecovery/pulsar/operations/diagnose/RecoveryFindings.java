@@ -7,6 +7,7 @@ import io.ackrecovery.pulsar.operations.diagnose.RecoveryFacts.Failure;
 import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.store.internal.BookieAdvice;
 import io.ackrecovery.store.internal.BookieAdvice.Disks;
+import io.ackrecovery.store.internal.CleanUp;
 import io.ackrecovery.store.internal.NewLedgerAdvice;
 import io.ackrecovery.store.internal.Problem;
 import io.ackrecovery.store.internal.SnapshotAdvice;
@@ -132,12 +133,12 @@ record RecoveryFindings(Observations seen, long now) {
                                     .detail(failure.text()),
                             failure.bookies())
                     .ends("when __transaction_buffer_snapshot of the namespace can be read", null)
-                    .steps(advice(recovery, failure));
+                    .steps(advice(recovery, failure, seen.cleanUp()));
         }
         if (failure.problem() != Problem.UNAVAILABLE) {
             return new Draft(Cause.RECOVERING, subject + " has failed, and is being retried.")
                     .detail(failure.text())
-                    .steps(advice(recovery, failure));
+                    .steps(advice(recovery, failure, seen.cleanUp()));
         }
         if (failure.lacksBookies()) {
             return new TopicFindings(seen)
@@ -152,7 +153,7 @@ record RecoveryFindings(Observations seen, long now) {
                         ? new TopicFindings(seen).withBookies(draft, failure.bookies(), failure.copies())
                         : draft)
                 .ends("when the storage is back", null)
-                .steps(advice(recovery, failure));
+                .steps(advice(recovery, failure, seen.cleanUp()));
     }
 
     private Draft stopped(String subject, RecoveryFacts recovery, Failure failure) {
@@ -163,14 +164,18 @@ record RecoveryFindings(Observations seen, long now) {
         }
         return recovery.waitsForOwner()
                 ? draft.ends(CALL_RETURNS, null).step(Advice.forBlockedThread())
-                : draft.copies(failure.copies()).lasts().steps(advice(recovery, failure));
+                : draft.copies(failure.copies()).lasts().steps(advice(recovery, failure, seen.cleanUp()));
     }
 
-    static Advice advice(RecoveryFacts recovery, Failure failure) {
+    static Advice advice(RecoveryFacts recovery, Failure failure, CleanUp cleanUp) {
         Advice.Log log = Advice.Log.of(
                 recovery.log(), recovery.topic().isEmpty() ? null : recovery.topic(), recovery.subscription());
         Advice.Known known = new Advice.Known(
-                recovery.phase() != RecoveryPhase.STOPPED, failure.skippable(), failure.ledger(), failure.disks());
+                recovery.phase() != RecoveryPhase.STOPPED,
+                failure.skippable(),
+                failure.ledger(),
+                failure.disks(),
+                cleanUp);
         return failure.tieredStorage() == null
                 ? Advice.of(failure.problem(), log, known)
                 : new TieredStorageAdvice(failure.tieredStorage()).forRecovery(failure.problem(), log, known);

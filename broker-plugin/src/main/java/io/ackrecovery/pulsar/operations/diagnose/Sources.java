@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.operations.diagnose;
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.log.internal.loss.CopyFacts;
 import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.internal.CleanUp;
 import io.ackrecovery.store.record.TxnId;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +38,9 @@ interface Sources {
 
     /** An unreadable ledger that the load of this topic or partition needs. */
     CompletableFuture<Optional<CopyFacts>> obstacleToLoad(String topic);
+
+    /** That of this broker. */
+    CleanUp cleanUp();
 
     /** The pause lasts longer than a healthy end of a transaction. */
     CompletableFuture<Void> pause();

@@ -52,6 +52,7 @@ final class TenantView {
                 seen.obstacles(),
                 // The reason after the colon can name any log or broker.
                 seen.omitted().stream().map(clause -> clause.split(": ", 2)[0]).toList(),
+                seen.cleanUp(),
                 true);
     }
 

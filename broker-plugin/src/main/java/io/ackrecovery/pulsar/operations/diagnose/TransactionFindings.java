@@ -8,6 +8,7 @@ import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionLookup;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.hanging.Ruling;
 import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.CleanUp;
 import io.ackrecovery.store.internal.EndAdvice;
 import io.ackrecovery.store.internal.TopicAdvice;
 import io.ackrecovery.store.record.TxnId;
@@ -86,7 +87,7 @@ record TransactionFindings(Observations seen, long now) {
     }
 
     /** A log that is too long to be searched shows nothing, although the transaction is open there. */
-    private static Ruling ruling(Transaction transaction) {
+    private static Ruling ruling(Transaction transaction, CleanUp cleanUp) {
         Set<Fact> facts = new HashSet<>(Fact.union(transaction.known().facts(), transaction.recorded()));
         for (Hold hold : transaction.holds()) {
             boolean isMessage = hold.subscription() == null;
@@ -96,7 +97,7 @@ record TransactionFindings(Observations seen, long now) {
                 facts.add(isMessage ? Fact.MESSAGES_OPEN : Fact.ACKS_OPEN);
             }
         }
-        return Ruling.of(facts);
+        return Ruling.of(facts, cleanUp);
     }
 
     private Draft running(Transaction transaction) {
@@ -175,7 +176,7 @@ record TransactionFindings(Observations seen, long now) {
         return withEnds(draft, transaction);
     }
 
-    private static Draft hanging(Transaction transaction) {
+    private Draft hanging(Transaction transaction) {
         Set<Fact> facts = transaction.known().facts();
         if (facts.contains(Fact.TIMED_OUT)) {
             return withEnds(
@@ -188,7 +189,7 @@ record TransactionFindings(Observations seen, long now) {
                     .detail("Skipped records of its coordinator may have ended it, so it does not time out.")
                     .step(TopicAdvice.toLetClientEnd())
                     .lasts();
-        } else if (ruling(transaction).isScalable()) {
+        } else if (ruling(transaction, seen.cleanUp()).isScalable()) {
             draft = held(Cause.TRANSACTION_HANGING, transaction)
                     .detail(
                             "A client of Pulsar 5 has begun it in a scalable coordinator. That coordinator ends nothing in a regular"
@@ -207,8 +208,8 @@ record TransactionFindings(Observations seen, long now) {
         return withEnds(draft, transaction);
     }
 
-    private static Draft withEnds(Draft draft, Transaction transaction) {
-        Ruling ruling = ruling(transaction);
+    private Draft withEnds(Draft draft, Transaction transaction) {
+        Ruling ruling = ruling(transaction, seen.cleanUp());
         draft.section(ruling.section());
         if (ruling.isGivenUp()) {
             return undeliverable(draft.detail("An operator has ended it."));

@@ -14,7 +14,9 @@ import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.pulsar.brokers.BrokerDirectory;
 import io.ackrecovery.pulsar.brokers.WebLink;
 import io.ackrecovery.pulsar.compat.StockInternals;
+import io.ackrecovery.pulsar.logs.CleanUps;
 import io.ackrecovery.pulsar.logs.StoredDecisions;
+import io.ackrecovery.pulsar.logs.TransactionDoubts;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorLoader;
 import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
@@ -86,6 +88,7 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
     private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
             1, task -> newThread(task, "ack-recovery-hanging"), new ThreadPoolExecutor.DiscardPolicy());
     private final Coordinators coordinators;
+    private final TransactionDoubts doubts;
     private final EvidenceSearch search;
     private final FullSearches searches;
     private final BrokerCheck check;
@@ -118,7 +121,7 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
             PulsarService broker,
             HangingSettings settings,
             InstantSource clock,
-            LossPreviews doubts,
+            TransactionDoubts doubts,
             WebLink link,
             String apiBase,
             Predicate<Caller> usesTls) {
@@ -130,6 +133,7 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
         PulsarCalls calls = new PulsarCalls(thread, settings.timeout());
         UnloadedLogs unloaded = new UnloadedLogs(broker, calls);
         coordinators = new Coordinators(broker, calls, new CoordinatorLoader(broker, calls, unloaded, link));
+        this.doubts = doubts;
         search = new EvidenceSearch(
                 calls,
                 new ParticipantLocks(calls, task -> newThread(task, "ack-recovery-topic-lock")),
@@ -155,7 +159,7 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
     /** The previews of skips, and the commands for transactions in doubt, which follow the {@link Ruling}. */
     public LossPreviews inDoubtCommands(LossBook losses, Duration answerTimeout) {
         return new InDoubtCommands(
-                search, coordinators, searches, clocks.wallClock(), losses, answerTimeout.dividedBy(2));
+                doubts, search, coordinators, searches, clocks.wallClock(), losses, answerTimeout.dividedBy(2));
     }
 
     /** Starts the periodic check and its metrics, unless it is off. */
@@ -268,7 +272,7 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
 
     @Override
     public AdvisedRuling advise(List<String> facts) {
-        return RulingViews.of(Ruling.of(Requests.facts(facts)));
+        return RulingViews.of(Ruling.of(Requests.facts(facts), CleanUps.of(coordinators.broker())));
     }
 
     @Override

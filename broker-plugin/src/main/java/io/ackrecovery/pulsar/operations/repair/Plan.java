@@ -4,6 +4,7 @@ import io.ackrecovery.pulsar.operations.repair.Damage.Kind;
 import io.ackrecovery.pulsar.operations.repair.Damage.Trait;
 import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.store.internal.Caution;
+import io.ackrecovery.store.internal.CleanUp;
 import io.ackrecovery.store.internal.RepairAdvice;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -78,7 +79,7 @@ record Plan(List<Damage> damaged) {
                 .toList();
     }
 
-    List<String> consequences() {
+    List<String> consequences(CleanUp cleanUp) {
         List<String> all = new ArrayList<>();
         where(each -> each.is(Trait.CHOSEN)).forEach(each -> all.add(new Choice(each).consequence()));
         BiConsumer<Predicate<Damage>, String> ifAny =
@@ -101,7 +102,7 @@ record Plan(List<Damage> damaged) {
         ifAny.accept(each -> each.hasLostSnapshots() && each.hasSegments(), RepairAdvice.LOST_SEGMENTS);
         ifAny.accept(each -> each.kind() == Kind.TOPIC && !each.schemas().isEmpty(), RepairAdvice.LOST_SCHEMAS);
         ifAny.accept(Damage::hasLostPolicies, RepairAdvice.LOST_POLICIES);
-        all.addAll(Caution.lines(new Caution.Repair(damaged.stream().anyMatch(Stage.PROTECT::appliesTo))));
+        all.addAll(Caution.lines(new Caution.Repair(damaged.stream().anyMatch(Stage.PROTECT::appliesTo), cleanUp)));
         return all;
     }
 

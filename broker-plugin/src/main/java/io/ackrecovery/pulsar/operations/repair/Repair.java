@@ -6,6 +6,7 @@ import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import io.ackrecovery.log.internal.loss.RegisteredBookies;
 import io.ackrecovery.log.survey.FoundLog;
+import io.ackrecovery.pulsar.logs.CleanUps;
 import io.ackrecovery.pulsar.operations.diagnose.BookieFacts;
 import io.ackrecovery.pulsar.operations.hanging.access.PulsarCalls;
 import io.ackrecovery.pulsar.operations.hanging.access.UnloadedLogs;
@@ -107,7 +108,7 @@ final class Repair {
     private RepairReport report(String id) {
         boolean hasBegun = state == State.INCOMPLETE || state == State.REPAIRED;
         Plan lost = hasBegun ? new Plan(journal.losses()) : plan;
-        List<String> consequences = new ArrayList<>(lost.consequences());
+        List<String> consequences = new ArrayList<>(lost.consequences(CleanUps.of(broker)));
         named.filter(bookies -> !bookies.running().isEmpty())
                 .ifPresent(bookies -> consequences.add(0, RepairAdvice.mayBeCut(bookies.running())));
         List<Advice.Step> next = new ArrayList<>(rest.decisions());

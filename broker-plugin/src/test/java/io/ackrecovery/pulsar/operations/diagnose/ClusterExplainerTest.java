@@ -16,6 +16,7 @@ import io.ackrecovery.pulsar.operations.diagnose.BrokerFacts.Sample;
 import io.ackrecovery.pulsar.operations.diagnose.BrokerFacts.Transactions;
 import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.store.internal.BookieAdvice;
+import io.ackrecovery.store.internal.CleanUp;
 import io.ackrecovery.store.internal.Problem;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.util.List;
@@ -160,7 +161,7 @@ class ClusterExplainerTest {
                 .isEqualTo(Advice.of(
                                 problem,
                                 Advice.Log.of(stopped.log(), null, null),
-                                new Advice.Known(false, true, 7L, BookieAdvice.Disks.KNOWN))
+                                new Advice.Known(false, true, 7L, BookieAdvice.Disks.KNOWN, CleanUp.UNKNOWN))
                         .steps()
                         .stream()
                         .map(Advice.Step::text)

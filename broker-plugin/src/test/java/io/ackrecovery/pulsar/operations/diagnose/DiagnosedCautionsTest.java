@@ -14,6 +14,7 @@ import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionLookup;
 import io.ackrecovery.pulsaradmin.Printed;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.internal.Caution;
+import io.ackrecovery.store.internal.CleanUp;
 import io.ackrecovery.store.internal.Problem;
 import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
@@ -75,21 +76,13 @@ class DiagnosedCautionsTest {
                 Sample.NONE,
                 List.of(),
                 false,
-                LocalSummary.lastingCautions(new HangingReport(null, "now", 1, List.of(hanging), List.of(), false)));
+                LocalSummary.lastingCautions(
+                        new HangingReport(null, "now", 1, List.of(hanging), List.of(), false), CleanUp.UNKNOWN));
 
-        assertThat(Printed.cautions(inCluster(List.of(), transactions, List.of())))
+        assertThat(Printed.cautions(inCluster(List.of(), transactions)))
                 .isEqualTo(Stream.of(cautions.split(" ", -1))
                         .filter(name -> !name.isEmpty() && Caution.valueOf(name).lasts())
                         .collect(Collectors.joining(" ")));
-    }
-
-    @Test
-    void aMissingCoordinatorKeepsItsCautionAfterTheEnd() {
-        assertThat(inCluster(List.of(), BrokerFacts.Transactions.NONE, List.of(1L, 2L)))
-                .contains("Found nothing wrong", "an id of coordinator 2.")
-                .satisfies(output -> assertThat(Printed.cautions(output)).isEqualTo("DO_NOT_ADD_COORDINATOR"));
-        assertThat(Printed.cautions(inCluster(List.of(), BrokerFacts.Transactions.NONE, List.of(0L, 1L))))
-                .isEmpty();
     }
 
     @ParameterizedTest
@@ -105,9 +98,7 @@ class DiagnosedCautionsTest {
         FakeSources sources = new FakeSources();
         sources.put(loaded(List.of(recovery), List.of()));
 
-        assertThat(List.of(
-                        print(sources.diagnose()),
-                        inCluster(List.of(recovery), BrokerFacts.Transactions.NONE, List.of())))
+        assertThat(List.of(print(sources.diagnose()), inCluster(List.of(recovery), BrokerFacts.Transactions.NONE)))
                 .allSatisfy(output -> {
                     assertThat(Printed.cautions(output.substring(0, output.indexOf("pulsar-admin ack-recovery skip"))))
                             .isEqualTo(cautions);
@@ -163,13 +154,12 @@ class DiagnosedCautionsTest {
                 false);
     }
 
-    private static String inCluster(
-            List<RecoveryFacts> recoveries, BrokerFacts.Transactions transactions, List<Long> decided) {
+    private static String inCluster(List<RecoveryFacts> recoveries, BrokerFacts.Transactions transactions) {
         List<RecoveryGroup> groups = RecoveryGroup.merge(recoveries.stream().map(RecoveryGroup::of));
         BrokerFacts broker = new BrokerFacts(List.of(), groups, 1, transactions, null, null);
         ClusterFacts cluster =
                 new ClusterFacts(List.of(broker), new TreeMap<>(), new FakeSources().around.bookies(), Optional.of(2));
-        return print(new ClusterExplainer(cluster.withDecisionsIn(decided), NOW).explain());
+        return print(new ClusterExplainer(cluster, NOW).explain());
     }
 
     private static String print(Record diagnosis) {

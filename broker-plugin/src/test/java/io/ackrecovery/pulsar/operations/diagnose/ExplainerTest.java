@@ -22,6 +22,7 @@ import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.hanging.Ruling;
 import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.store.internal.BookieAdvice;
+import io.ackrecovery.store.internal.CleanUp;
 import io.ackrecovery.store.internal.CursorAdvice;
 import io.ackrecovery.store.internal.Problem;
 import io.ackrecovery.store.record.TxnId;
@@ -282,7 +283,7 @@ class ExplainerTest {
             Advice advice = Advice.of(
                     problem,
                     Advice.Log.of(log, TOPIC, subscription),
-                    new Advice.Known(false, problem == Problem.LOST, 44L, BookieAdvice.Disks.KNOWN));
+                    new Advice.Known(false, problem == Problem.LOST, 44L, BookieAdvice.Disks.KNOWN, CleanUp.UNKNOWN));
 
             assertThat(only("recovery_stopped").steps())
                     .isEqualTo(advice.steps().stream()

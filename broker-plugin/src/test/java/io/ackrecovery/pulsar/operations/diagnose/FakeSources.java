@@ -9,6 +9,7 @@ import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.log.internal.loss.CopyFacts;
 import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionLookup;
 import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.internal.CleanUp;
 import io.ackrecovery.store.record.TxnId;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -61,6 +62,11 @@ final class FakeSources implements Sources {
                         topic -> completedFuture(topic.startsWith("persistent://t/")))
                 .join();
         return new Explainer(seen, NOW).explain(around);
+    }
+
+    @Override
+    public CleanUp cleanUp() {
+        return around.cleanUp();
     }
 
     @Override

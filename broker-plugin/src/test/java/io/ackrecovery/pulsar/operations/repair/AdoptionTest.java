@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.store.internal.CleanUp;
 import java.time.Instant;
 import java.util.BitSet;
 import java.util.List;
@@ -115,7 +116,7 @@ class AdoptionTest {
                         Optional.of(choice))
                 .applyTo(TOPIC, new LogPosition(firstLedger, -1))));
 
-        assertThat(plan.consequences().toString())
+        assertThat(plan.consequences(CleanUp.UNKNOWN).toString())
                 .contains(TOPIC.topic())
                 .contains(said.split("; "))
                 .doesNotContain(notSaid);

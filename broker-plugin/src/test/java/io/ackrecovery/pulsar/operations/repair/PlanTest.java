@@ -11,6 +11,7 @@ import io.ackrecovery.pulsar.operations.repair.Damage.Compacted;
 import io.ackrecovery.pulsar.operations.repair.Damage.Trait;
 import io.ackrecovery.pulsar.operations.repair.LedgerLoss.End;
 import io.ackrecovery.pulsaradmin.Printed;
+import io.ackrecovery.store.internal.CleanUp;
 import io.ackrecovery.store.internal.RepairAdvice;
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
@@ -228,8 +229,9 @@ class PlanTest {
             case COORDINATOR -> COORDINATOR;
         };
 
-        assertThat(Printed.cautions(
-                        new Plan(List.of(lost(log, HOLES))).consequences().toString()))
+        assertThat(Printed.cautions(new Plan(List.of(lost(log, HOLES)))
+                        .consequences(CleanUp.UNKNOWN)
+                        .toString()))
                 .isEqualTo(cautions);
     }
 

@@ -2,6 +2,7 @@ package io.ackrecovery.it.support;
 
 import io.opentelemetry.sdk.autoconfigure.AutoConfiguredOpenTelemetrySdkBuilder;
 import io.opentelemetry.sdk.metrics.export.MetricReader;
+import java.io.IOException;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import org.apache.bookkeeper.bookie.LedgerStorage;
 import org.apache.bookkeeper.conf.ServerConfiguration;
 import org.apache.bookkeeper.proto.BookieServer;
 import org.apache.pulsar.broker.PulsarService;
@@ -268,6 +270,16 @@ public final class BrokerCluster implements AutoCloseable {
     public static void use(PulsarService broker, TransactionPendingAckStoreProvider provider)
             throws ReflectiveOperationException {
         Interception.setField(PulsarService.class, "transactionPendingAckStoreProvider", broker, provider);
+    }
+
+    /** The bookies drop the entries of deleted ledgers. */
+    public void collectGarbage() throws IOException {
+        for (BookieServer bookie : bookies()) {
+            LedgerStorage storage = bookie.getBookie().getLedgerStorage();
+            storage.flush();
+            storage.forceGC();
+            Pause.until(() -> !storage.isInForceGC());
+        }
     }
 
     public void stopBookies() {

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
+import org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.TransactionMetadataStoreService;
 import org.apache.pulsar.client.api.transaction.TxnID;
@@ -132,6 +133,17 @@ public final class Coordinators {
     /** The ledgers of a coordinator that is loaded. */
     public List<Long> ledgers(long id) {
         return List.copyOf(managedLedger(id).getLedgersInfo().keySet());
+    }
+
+    /** Begins a new ledger in the log of a loaded coordinator, as when the current one is full. */
+    public void rollOver(long id) {
+        ManagedLedgerImpl log = (ManagedLedgerImpl) managedLedger(id);
+        long current = log.getLedgersInfo().lastKey();
+        int maxEntries = log.getConfig().getMaxEntriesPerLedger();
+        log.getConfig().setMaxEntriesPerLedger(1).setMinimumRolloverTime(0, TimeUnit.SECONDS);
+        log.rollCurrentLedgerIfFull();
+        Pause.until(() -> log.getLedgersInfo().lastKey() > current);
+        log.getConfig().setMaxEntriesPerLedger(maxEntries);
     }
 
     /** The open log; null if it is closed. */

@@ -15,6 +15,7 @@ import io.ackrecovery.log.survey.ReadOnlyCluster;
 import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.store.internal.BookieAdvice;
 import io.ackrecovery.store.internal.BookieAdvice.Disks;
+import io.ackrecovery.store.internal.CleanUp;
 import io.ackrecovery.store.internal.Problem;
 import java.util.List;
 import java.util.Optional;
@@ -64,7 +65,7 @@ final class StorageExamination {
         return Advice.of(
                         problem,
                         Advice.Log.unnamed(log.kind()),
-                        new Advice.Known(false, false, copies.ledger(), Disks.of(copies)))
+                        new Advice.Known(false, false, copies.ledger(), Disks.of(copies), CleanUp.UNKNOWN))
                 .steps()
                 .stream()
                 .map(step -> step.equals(BookieAdvice.REPAIR) ? BookieAdvice.toRepair(toRepair) : step)

@@ -39,6 +39,8 @@ record Finding(
     enum Absence {
         FORGOTTEN,
         ERASED,
+        /** Erased, and the coordinator has stored that. */
+        KEPT_OPEN,
         NEVER_ASSIGNED,
         NO_COORDINATOR
     }
@@ -90,9 +92,12 @@ record Finding(
     private Set<Fact> facts() {
         Set<Fact> facts = EnumSet.of(logged.map(late -> Fact.ofCoordinator(late.status(), late.inDoubt(), true))
                 .orElse(
-                        absence == Absence.FORGOTTEN || absence == Absence.ERASED
-                                ? Fact.FORGOTTEN
-                                : Fact.NEVER_ASSIGNED));
+                        absence == Absence.NEVER_ASSIGNED || absence == Absence.NO_COORDINATOR
+                                ? Fact.NEVER_ASSIGNED
+                                : Fact.FORGOTTEN));
+        if (logged.isEmpty() && absence == Absence.KEPT_OPEN) {
+            facts.add(Fact.KEPT_OPEN);
+        }
         if (absence == Absence.NO_COORDINATOR) {
             facts.add(Fact.NO_COORDINATOR);
         }
@@ -102,7 +107,7 @@ record Finding(
             facts.add(Fact.IN_DOUBT);
         }
         facts.addAll(scalable);
-        if ((logged.isEmpty() && absence == Absence.ERASED)
+        if ((logged.isEmpty() && (absence == Absence.ERASED || absence == Absence.KEPT_OPEN))
                 || participants.values().stream().anyMatch(state -> state instanceof Read read && read.hasGap())) {
             facts.add(Fact.ENTRIES_LOST);
         }

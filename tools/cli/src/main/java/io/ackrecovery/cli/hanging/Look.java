@@ -5,6 +5,7 @@ import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.hanging.HangingKind;
+import io.ackrecovery.store.internal.KeptIds;
 import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.supervisor.policy.Causes;
@@ -34,6 +35,7 @@ final class Look {
     private final int parallelism;
     private final Duration timeout;
     private final Set<String> notKnown;
+    private final Map<Long, KeptIds> kept = new ConcurrentHashMap<>();
     private final Set<Long> nonexistentCoordinators = ConcurrentHashMap.newKeySet();
 
     /** For each coordinator without a log, the line for {@link #notKnown}. */
@@ -91,7 +93,10 @@ final class Look {
         TransactionCounter counter = counters.get(id.mostBits());
         return switch (counter == null ? Fact.FORGOTTEN : counter.whyAbsent(id.leastBits())) {
             case NEVER_ASSIGNED -> Finding.Absence.NEVER_ASSIGNED;
-            case ERASED -> Finding.Absence.ERASED;
+            case ERASED ->
+                kept.getOrDefault(id.mostBits(), KeptIds.NONE).contains(id.leastBits())
+                        ? Finding.Absence.KEPT_OPEN
+                        : Finding.Absence.ERASED;
             default -> Finding.Absence.FORGOTTEN;
         };
     }
@@ -108,6 +113,7 @@ final class Look {
                         .toList(),
                 id -> logs.counter(id)
                         .thenAccept(counter -> counters.put(id, counter))
+                        .thenAcceptBoth(logs.kept(id), (counted, ids) -> kept.put(id, ids))
                         .exceptionally(unreadable -> null));
         return counters;
     }

@@ -25,6 +25,7 @@ import io.ackrecovery.store.PendingAckRecovery;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.hanging.Traces;
+import io.ackrecovery.store.internal.KeptIds;
 import io.ackrecovery.store.internal.ScalableRecords;
 import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.store.record.CoordinatorRecord;
@@ -104,6 +105,12 @@ final class StoredTransactionLogs implements TransactionLogs {
                 .thenApply(properties -> new TransactionCounter(
                         Math.max(Long.parseLong(properties.getOrDefault(COUNTER, "-1")), highestId(last))
                                 + (isEndLost.get() ? TransactionCounter.NUMBERS_OF_A_GAP : 0))));
+    }
+
+    @Override
+    public CompletionStage<KeptIds> kept(long coordinator) {
+        return limited(stored.text(KeptIds.pathOf(coordinator))
+                .thenApply(text -> text.map(KeptIds::parse).orElse(KeptIds.NONE)));
     }
 
     private static long highestId(List<LogEntry> entries) {

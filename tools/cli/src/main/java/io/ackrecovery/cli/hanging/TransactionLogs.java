@@ -2,6 +2,7 @@ package io.ackrecovery.cli.hanging;
 
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.internal.KeptIds;
 import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.store.record.TxnId;
 import java.util.List;
@@ -41,6 +42,8 @@ interface TransactionLogs extends AutoCloseable {
 
     /** The transaction counter that a broker would load for this coordinator. */
     CompletionStage<TransactionCounter> counter(long coordinator);
+
+    CompletionStage<KeptIds> kept(long coordinator);
 
     CompletionStage<ParticipantState> participant(Participant participant, Set<TxnId> wanted);
 

@@ -17,6 +17,7 @@ import io.ackrecovery.log.MalformedEntry;
 import io.ackrecovery.log.internal.loss.EmptiedBookies;
 import io.ackrecovery.log.survey.LogFilter;
 import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.CleanUp;
 import io.ackrecovery.supervisor.status.Gap;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -208,7 +209,7 @@ class AuditReportTest {
                     List.of(),
                     false));
             LogReport log = report.logs().get(0);
-            String warnings = String.join(" ", Advice.beforeSkip(logKind, false));
+            String warnings = String.join(" ", Advice.beforeSkip(logKind, false, CleanUp.UNKNOWN));
 
             assertThat(table(report, false))
                     .containsSubsequence(warnings, log.skipCommand())

@@ -9,6 +9,7 @@ import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.EndCommand;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.hanging.HangingKind;
+import io.ackrecovery.store.internal.KeptIds;
 import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.store.record.CoordinatorRecord.Status;
 import io.ackrecovery.store.record.TxnId;
@@ -215,6 +216,11 @@ class HangingCheckTest {
     }
 
     private final class ScriptedLogs implements TransactionLogs {
+
+        @Override
+        public CompletionStage<KeptIds> kept(long coordinator) {
+            return CompletableFuture.completedFuture(KeptIds.NONE);
+        }
 
         @Override
         public CompletionStage<List<CoordinatedTransaction>> coordinator(

@@ -94,9 +94,10 @@ public record LoadedBuffer(PersistentTopic topic, TopicTransactionBuffer buffer)
     }
 
     @Override
-    public Optional<String> obstacle(TxnID transaction) {
+    public Optional<String> obstacle(TxnID transaction, Set<TxnID> kept) {
         return OpenTransactions.abortedAfter(transaction, open(), buffer.getStats(true).lowWaterMarks)
-                .filter(other -> !isInDoubt(other))
+                .filter(other ->
+                        !isInDoubt(other) && !(buffer instanceof SupervisedTransactionBuffer && kept.contains(other)))
                 .map(LoadedParticipant::wouldAbort);
     }
 

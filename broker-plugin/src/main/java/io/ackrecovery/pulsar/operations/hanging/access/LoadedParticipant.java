@@ -104,8 +104,12 @@ public sealed interface LoadedParticipant permits LoadedBuffer, LoadedSubscripti
     /** What the transaction holds back here, for people. */
     String heldBack(TxnID transaction);
 
-    /** Why ending the transaction now would also affect another one, with the remedy. */
-    Optional<String> obstacle(TxnID transaction);
+    /**
+     * Why ending the transaction now would also affect another one, with the remedy.
+     *
+     * @param kept the transactions that the plug-in's buffers and stores keep open
+     */
+    Optional<String> obstacle(TxnID transaction, Set<TxnID> kept);
 
     /** Writes the end to the log, as the request of a coordinator does. Locks. */
     CompletableFuture<Void> end(TxnID transaction, TxnAction action);

@@ -4,6 +4,7 @@ import static io.ackrecovery.pulsar.logs.LowWaterMarks.KEEP_OTHERS;
 
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.pulsar.compat.StockInternals;
+import io.ackrecovery.pulsar.guard.GuardedSubscription;
 import io.ackrecovery.pulsar.logs.OpenTransactions;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.hanging.Trace;
@@ -83,12 +84,13 @@ public record LoadedSubscription(
 
     /** The handle takes each end for that of its cumulative acknowledgement, and so does a replay. */
     @Override
-    public Optional<String> obstacle(TxnID transaction) {
+    public Optional<String> obstacle(TxnID transaction, Set<TxnID> kept) {
         Optional<TxnID> holder = cumulative().map(Pair::getKey);
         return holder.isPresent()
                 ? holder.filter(other -> !other.equals(transaction))
                         .map(other -> "transaction " + other + " has acknowledged cumulatively and must end first")
                 : OpenTransactions.abortedAfter(transaction, open(), handle.getStats(true).lowWaterMarks)
+                        .filter(other -> !(GuardedSubscription.keepsAcks(handle) && kept.contains(other)))
                         .map(LoadedParticipant::wouldAbort);
     }
 

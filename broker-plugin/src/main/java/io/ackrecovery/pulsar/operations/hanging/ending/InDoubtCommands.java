@@ -35,12 +35,13 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pulsar.client.api.transaction.TxnID;
 
 /**
- * Applies the {@link Ruling} to the commands for transactions in doubt, which name a recovery and need no confirmation.
+ * Applies the {@link Ruling} to the commands for transactions in doubt, which name a recovery.
  *
  * @param losses has the gap at which a recovery has failed
  * @param previewTimeout limits the reads for the preview of a skip
  */
 public record InDoubtCommands(
+        TransactionDoubts doubts,
         EvidenceSearch search,
         Coordinators coordinators,
         FullSearches searches,
@@ -51,12 +52,12 @@ public record InDoubtCommands(
 
     @Override
     public Optional<Gap> gap(String id) {
-        return search.doubts().gap(id);
+        return doubts.gap(id);
     }
 
     @Override
     public CompletionStage<List<String>> inDoubt(String id) {
-        return search.doubts().inDoubt(id);
+        return doubts.inDoubt(id);
     }
 
     /**
@@ -66,8 +67,7 @@ public record InDoubtCommands(
     @Override
     public CompletionStage<Optional<LossPreview>> of(String id) {
         Optional<LogGap> gap = losses.of(id).filter(any -> LogKind.of(id) == LogKind.COORDINATOR);
-        return search.doubts()
-                .of(id)
+        return doubts.of(id)
                 .thenCompose(preview -> gap.isPresent()
                                 && preview.isPresent()
                                 && (preview.get().transactions().isEmpty()
@@ -80,10 +80,8 @@ public record InDoubtCommands(
         return search.participants()
                 .unloaded()
                 .openAt(id, gap, losses.scattered(id), previewTimeout)
-                .thenApply(
-                        open -> TransactionDoubts.preview(LogKind.COORDINATOR, losses.mayHeal(id), empty.gap(), open))
-                .exceptionally(
-                        failure -> TransactionDoubts.uncounted(LogKind.COORDINATOR, losses.mayHeal(id), empty.gap()));
+                .thenApply(open -> doubts.preview(id, empty.gap(), open))
+                .exceptionally(failure -> doubts.uncounted(id, empty.gap()));
     }
 
     @Override
@@ -121,21 +119,14 @@ public record InDoubtCommands(
                                 transaction, coordinatorAnswer, evidence.and(Requests.facts(searched)))));
     }
 
-    /**
-     * Ends only the messages of this topic, so acknowledgements are not at risk. A commit hides nothing, so it is
-     * also allowed while the coordinator is running the transaction or gives no answer. It then binds no other participant.
-     */
+    /** Ends only the messages of this topic, so acknowledgements are not at risk. */
     private CompletableFuture<Void> endInTopic(String log, Examination found, Decision decision) {
         Set<Fact> facts = new HashSet<>(found.evidence().facts());
         facts.remove(Fact.ACKS_OPEN);
         facts.add(Fact.MESSAGES_OPEN);
         if (found.coordinatorAnswer() instanceof CoordinatorAnswer.Elsewhere other) {
-            // After the timeout, only the other broker knows whether the transaction is in doubt.
-            facts.add(Fact.ofCoordinator(other.status(), other.timesOutAt() < clock.millis(), false));
-        }
-        if (decision == Decision.COMMIT
-                && (facts.remove(Fact.RUNNING) || found.coordinatorAnswer() instanceof CoordinatorAnswer.NotKnown)) {
-            facts.add(Fact.IN_DOUBT);
+            // Only the other broker knows whether an open transaction is in doubt there, or has timed out.
+            facts.add(Fact.ofCoordinator(other.status(), false, false));
         }
         Ending ending = ending(
                 new Examination(found.transaction(), found.coordinatorAnswer(), TransactionEvidence.of(facts)),
@@ -156,8 +147,7 @@ public record InDoubtCommands(
         }
         boolean hasEnded = facts.contains(Fact.FORGOTTEN) || facts.contains(Fact.ERASED);
         return (hasEnded ? ending.store(clock.millis()) : CompletableFuture.completedFuture(null))
-                .thenCompose(stored -> search.doubts()
-                        .end(log, found.transaction().toString(), decision == Decision.COMMIT)
+                .thenCompose(stored -> doubts.end(log, found.transaction().toString(), decision == Decision.COMMIT)
                         .exceptionally(failure -> {
                             throw Causes.unwrap(failure) instanceof IllegalStateException refused
                                     ? new Refusal(409, Causes.text(refused))

@@ -4,9 +4,11 @@ import static org.apache.pulsar.transaction.coordinator.impl.MLTransactionSequen
 
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.log.internal.writes.LogProperties;
+import io.ackrecovery.pulsar.logs.StoredKeptIds;
 import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
 import io.ackrecovery.pulsar.operations.hanging.access.PulsarCalls;
 import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.internal.KeptIds;
 import io.ackrecovery.store.internal.TransactionCounter;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -21,8 +23,8 @@ import org.apache.pulsar.transaction.coordinator.impl.MLTransactionMetadataStore
  * what is open under it, and a topic that has aborted the id would hide the new messages. Topics and subscriptions may
  * know any id near this one, so the coordinator's counter jumps far beyond it.
  *
- * <p>Pulsar's low-water mark then aborts the other ids that the jump has passed. Their own coordinator may have
- * committed them, so {@link io.ackrecovery.store.hanging.Ruling} asks the operator to stop the clients until all have ended.
+ * <p>The low-water mark then passes the other ids of that Pulsar cluster, whose own coordinator may have committed them.
+ * So the numbers of the jump are first stored as {@link KeptIds}.
  */
 record UnassignedId(Coordinators coordinators, TxnID id) {
 
@@ -59,17 +61,37 @@ record UnassignedId(Coordinators coordinators, TxnID id) {
         if (counter.whyAbsent(number()) != Fact.NEVER_ASSIGNED) {
             throw assignedMeanwhile();
         }
-        if (!counter.hasPassed(number())) {
-            TransactionCounter after = counter.beyond(number(), now)
+        if (counter.hasPassed(number())) {
+            return persist(store);
+        }
+        StoredKeptIds stored = StoredKeptIds.of(coordinators.broker(), id.getMostSigBits());
+        PulsarCalls calls = coordinators.calls();
+        return calls.make(stored::read).thenCompose(kept -> {
+            // An interrupted command may have stored a longer jump.
+            TransactionCounter after = counter.beyond(Math.max(number(), kept.highest()), now)
                     .orElseThrow(() -> new Refusal(
                             409,
                             "cannot end transaction " + id + ": the coordinator would run out of numbers if its counter"
                                     + " passed this one; move the applications to a new topic or subscription"));
-            // Not atomic, but a client that begins meanwhile gets a number below the new counter.
-            store.getManagedLedger()
-                    .getManagedLedgerInterceptor()
-                    .onManagedLedgerPropertiesInitialize(Map.of(MAX_LOCAL_TXN_ID, String.valueOf(after.last())));
+            return calls.make(() -> stored.update(earlier -> earlier.withJump(counter, after)))
+                    .thenCompose(durable -> moveBy(store, after.last() - counter.last()));
+        });
+    }
+
+    /** Clients may have begun transactions, and another command may have moved the counter, since the length was chosen. */
+    private CompletableFuture<Void> moveBy(MLTransactionMetadataStore store, long length) {
+        long last = store.getCoordinatorStats().leastSigBits;
+        if (new TransactionCounter(last).whyAbsent(number()) != Fact.NEVER_ASSIGNED) {
+            throw assignedMeanwhile();
         }
+        // Not atomic, but a client that begins meanwhile gets a number below the new counter.
+        store.getManagedLedger()
+                .getManagedLedgerInterceptor()
+                .onManagedLedgerPropertiesInitialize(Map.of(MAX_LOCAL_TXN_ID, String.valueOf(last + length)));
+        return persist(store);
+    }
+
+    private CompletableFuture<Void> persist(MLTransactionMetadataStore store) {
         // Pulsar falls back on this property if the last ledger is lost. A counter that went back would lie below the
         // low-water marks of the loaded topics, which would then abort healthy transactions.
         String last = String.valueOf(store.getCoordinatorStats().leastSigBits);

@@ -6,6 +6,7 @@ import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.survey.ParticipantLog;
 import io.ackrecovery.log.survey.StoredLogs;
 import io.ackrecovery.pulsar.logs.StoredDecisions;
+import io.ackrecovery.pulsar.logs.StoredKeptIds;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorAnswer;
 import io.ackrecovery.pulsar.operations.hanging.access.LoadedParticipant;
@@ -19,6 +20,7 @@ import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.store.record.CoordinatorRecord.Status;
 import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.supervisor.status.LossPreviews;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,8 +66,30 @@ public record EvidenceSearch(
                         calls.make(() -> decisions.get(transaction)),
                         (found, stored) ->
                                 found.and(stored.map(Fact::ofOperator).stream().toList()))
+                .thenCombine(
+                        coordinatorAnswer instanceof CoordinatorAnswer.Forgotten
+                                ? keptOpen(transaction)
+                                : CompletableFuture.completedFuture(Set.<Fact>of()),
+                        TransactionEvidence::and)
                 .thenCompose(found -> withParticipants(found, coordinatorAnswer))
                 .thenCompose(found -> inListed(transaction, found).thenApply(found::and));
+    }
+
+    CompletableFuture<Set<Fact>> keptOpen(TxnID transaction) {
+        return keptOpen(List.of(transaction)).thenApply(kept -> kept.isEmpty() ? Set.of() : Set.of(Fact.KEPT_OPEN));
+    }
+
+    /** Those of the transactions that the plug-in's buffers and stores keep open. One read for each coordinator. */
+    CompletableFuture<Set<TxnID>> keptOpen(Collection<TxnID> transactions) {
+        Map<Long, List<TxnID>> byCoordinator =
+                transactions.stream().collect(Collectors.groupingBy(TxnID::getMostSigBits));
+        return Stages.forEach(
+                        List.copyOf(byCoordinator.entrySet()),
+                        PulsarCalls.AT_ONCE,
+                        each -> calls.make(StoredKeptIds.of(participants.broker(), each.getKey())::read)
+                                .thenApply(kept ->
+                                        each.getValue().stream().filter(id -> kept.contains(id.getLeastSigBits()))))
+                .thenApply(all -> all.stream().flatMap(Function.identity()).collect(Collectors.toSet()));
     }
 
     CompletableFuture<Set<Fact>> inScalableCoordinator(TxnID transaction) {

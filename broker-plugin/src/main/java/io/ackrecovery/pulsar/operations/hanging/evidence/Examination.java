@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pulsar.client.api.transaction.TxnID;
 
@@ -26,6 +27,7 @@ import org.apache.pulsar.client.api.transaction.TxnID;
  *
  * @param holders where the transaction is open in this broker
  * @param stuck the holders whose lock is not released
+ * @param kept the other transactions of the holders that no low-water mark ends
  */
 public record Examination(
         TxnID transaction,
@@ -33,6 +35,7 @@ public record Examination(
         NamedTopics topics,
         List<LoadedParticipant> holders,
         List<LoadedParticipant> stuck,
+        Set<TxnID> kept,
         TransactionEvidence evidence) {
 
     /** The search is limited, and most subscriptions of a topic have no part in the transaction. */
@@ -54,24 +57,29 @@ public record Examination(
                                     holders.stream(), topics.ready().stream().sorted(TOPICS_FIRST))
                             .distinct()
                             .toList();
+                    CompletableFuture<Set<TxnID>> kept = search.keptOpen(holders.stream()
+                            .flatMap(holder -> holder.open().stream())
+                            .filter(other -> !other.equals(transaction))
+                            .toList());
                     return search.run(transaction, coordinatorAnswer, logs, now)
                             .thenApply(evidence -> evidence.and(
                                     topics.notRecovered().isEmpty() ? Set.of() : Set.of(Fact.NOT_RECOVERED)))
                             .thenCombine(
                                     search.locks().stuck(holders),
-                                    (evidence, stuck) -> new Examination(
-                                            transaction, coordinatorAnswer, topics, holders, stuck, evidence));
+                                    (evidence, stuck) -> kept.thenApply(others -> new Examination(
+                                            transaction, coordinatorAnswer, topics, holders, stuck, others, evidence)))
+                            .thenCompose(Function.identity());
                 }));
     }
 
     /** Without a look at the topics of this broker. */
     public Examination(TxnID transaction, CoordinatorAnswer coordinatorAnswer, TransactionEvidence evidence) {
-        this(transaction, coordinatorAnswer, NamedTopics.NONE, List.of(), List.of(), evidence);
+        this(transaction, coordinatorAnswer, NamedTopics.NONE, List.of(), List.of(), Set.of(), evidence);
     }
 
     /** Adds what other brokers or a search have found. */
     public Examination and(Set<Fact> facts) {
-        return new Examination(transaction, coordinatorAnswer, topics, holders, stuck, evidence.and(facts));
+        return new Examination(transaction, coordinatorAnswer, topics, holders, stuck, kept, evidence.and(facts));
     }
 
     /** Why no end is possible now. */
@@ -82,7 +90,7 @@ public record Examination(
                         // Some releases of Pulsar take the lock for the statistics that this reads.
                         .filter(holder -> !stuck.contains(holder))
                         .flatMap(holder -> holder
-                                .obstacle(transaction)
+                                .obstacle(transaction, kept)
                                 .map(reason -> "in " + holder.topic().getName() + ", " + reason)
                                 .stream()));
     }

@@ -113,6 +113,7 @@ public final class TransactionLookup {
         TransactionEvidence listed = TransactionEvidence.of(Set.of()).with(logs);
         return search.inListed(id, listed)
                 .thenCombine(search.inScalableCoordinator(id), Fact::union)
+                .thenCombine(search.keptOpen(id), Fact::union)
                 .thenCombine(
                         search.calls().make(() -> search.decisions().get(id)),
                         (found, stored) -> listed.and(found)

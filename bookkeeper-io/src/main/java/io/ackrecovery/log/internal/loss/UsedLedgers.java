@@ -1,0 +1,55 @@
+package io.ackrecovery.log.internal.loss;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.google.common.primitives.Longs;
+import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.internal.writes.ConditionalWrites;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pulsar.metadata.api.GetResult;
+import org.apache.pulsar.metadata.api.MetadataStore;
+
+/**
+ * The newest ledger of each coordinator that has had an append. Nothing else distinguishes a lost last ledger from one
+ * whose creation has failed, once the bookies have collected it. It is no property of the log, because a lost answer
+ * to such a write fences the log.
+ *
+ * @param store the local metadata store of the Pulsar cluster
+ */
+public record UsedLedgers(MetadataStore store) {
+
+    private static final long ABSENT = -1;
+
+    /** Empty for the other kinds of log, and for a coordinator that has had no append since the installation. */
+    public CompletableFuture<Set<Long>> of(String log) {
+        return LogKind.of(log) == LogKind.COORDINATOR
+                ? store.get(path(log))
+                        .thenApply(found -> parse(found).map(Set::of).orElse(Set.of()))
+                : completedFuture(Set.of());
+    }
+
+    /** Keeps a newer ledger, which the next owner of the log has stored. Can be repeated after a failure. */
+    public CompletableFuture<?> add(String log, long ledger) {
+        return store.get(path(log))
+                .thenCompose(found -> parse(found).orElse(ABSENT) >= ledger
+                        ? completedFuture(null)
+                        : ConditionalWrites.put(
+                                store,
+                                path(log),
+                                String.valueOf(ledger).getBytes(UTF_8),
+                                found.map(stored -> stored.getStat().getVersion())
+                                        .orElse(ABSENT)));
+    }
+
+    /** A malformed node counts as none, and the next append replaces it. */
+    private static Optional<Long> parse(Optional<GetResult> found) {
+        return found.map(stored -> Longs.tryParse(new String(stored.getValue(), UTF_8)));
+    }
+
+    private static String path(String log) {
+        return "/ack-recovery/used-ledgers/" + log.substring(log.lastIndexOf('_') + 1);
+    }
+}
