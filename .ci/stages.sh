@@ -17,7 +17,7 @@ slow_set=EndingIT,GivenUpEndIT,GuardsIT,RemediesIT,RepairIT,RepairReadersIT,Take
 # These depend on the version of Pulsar, so .ci/long has them on the oldest and the newest line instead of 4.2.
 version_set=AfterReplayIT,AppendsIT,BatchedCoordinatorIT,BrokerTrimmingIT,CheckpointTrimIT,CumulativeCommitIT,ExportIT
 version_set+=,ForeignSegmentIT,GuardCostsIT,GuardsIT,HeldLocksIT,IdleLogIT,InstalledRepairIT,PlainReplayIT,ReplacedSubscriptionIT
-version_set+=,SeekIT,SeekRepairIT,TopicRecoveryIT,UnavailableTopicIT,UnloadIT,WaitingRequestsIT
+version_set+=,SeekDuringReplayIT,SeekIT,SeekRepairIT,TopicRecoveryIT,UnavailableTopicIT,UnloadIT,WaitingRequestsIT
 version_set+=,LargeEntriesIT,LateBatchesIT,OrdinaryTopicsIT
 version_set+=,EarlyTerminationIT,FencedTopicIT,FreshStartIT,GivenUpEndIT,LostAnswersIT,RemediesIT,UnservedTopicIT
 
