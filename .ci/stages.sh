@@ -18,6 +18,7 @@ slow_set=EndingIT,GivenUpEndIT,GuardsIT,RemediesIT,RepairIT,RepairReadersIT,Take
 version_set=AfterReplayIT,AppendsIT,BatchedCoordinatorIT,BrokerTrimmingIT,CheckpointTrimIT,CumulativeCommitIT,ExportIT
 version_set+=,ForeignSegmentIT,GuardCostsIT,GuardsIT,HeldLocksIT,IdleLogIT,InstalledRepairIT,PlainReplayIT,ReplacedSubscriptionIT
 version_set+=,SeekDuringReplayIT,SeekIT,SeekRepairIT,TopicRecoveryIT,UnavailableTopicIT,UnloadIT,WaitingRequestsIT
+version_set+=,ApprovedLedgerIT,CautionsIT,InvalidSettingIT,KafkaHandlerIT,LostCommitsIT,MissingLastLedgerIT
 version_set+=,LargeEntriesIT,LateBatchesIT,OrdinaryTopicsIT
 version_set+=,EarlyTerminationIT,FencedTopicIT,FreshStartIT,GivenUpEndIT,LostAnswersIT,RemediesIT,UnservedTopicIT
 
