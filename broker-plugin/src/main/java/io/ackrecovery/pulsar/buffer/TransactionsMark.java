@@ -65,8 +65,10 @@ record TransactionsMark(PersistentTopic topic) {
         }
     }
 
-    /** Leaves the next load to a client. A former owner that has not noticed its loss yet would fence the new one. */
+    /** Leaves the next load to a client, except for {@link StoppedReplication}. */
     private void look(int looksLeft) {
+        // Also if Pulsar is closing the topic, as when the fence has failed its load.
+        new StoppedReplication(topic).resumeIfFenced();
         if (Topics.isFenced(topic)) {
             LOG.info("Closing topic {}, which was fenced when it was marked as one with transactions", topic.getName());
             // Pulsar logs a failure.

@@ -15,18 +15,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.apache.pulsar.broker.PulsarService;
-import org.apache.pulsar.broker.ServiceConfiguration;
-import org.apache.pulsar.client.admin.PulsarAdmin;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
-import org.apache.pulsar.client.api.Schema;
-import org.apache.pulsar.common.policies.data.ClusterData;
-import org.apache.pulsar.common.policies.data.TenantInfo;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -39,13 +31,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @Tag("weekly")
 class ReplicatedLossIT {
-    private static final String NAMESPACE = "geo/orders";
-    private static final Set<String> BOTH = Set.of("it", "standby");
     private static final Deque<AutoCloseable> PARTS = new ArrayDeque<>();
 
     private static BrokerCluster storage;
     private static RunningBroker primary;
-    private static PulsarService standby;
+    private static Standby standby;
     private static OperatorShell shell;
 
     private final DiagnosisResource diagnosis = new DiagnosisResource(primary);
@@ -53,39 +43,17 @@ class ReplicatedLossIT {
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
         storage = keep(new BrokerCluster());
-        ServiceConfiguration plain =
-                BrokerCluster.configuration(keep(new BrokerCluster()).metadataUrl(), BrokerCluster.STOCK);
-        plain.setClusterName("standby");
-        plain.setTransactionCoordinatorEnabled(false);
-        standby = keep(new PulsarService(plain, Optional.empty(), status -> {}));
-        standby.start();
         primary = keep(storage.run(BrokerCluster.OURS, conf -> {
             BrokerCluster.serveApi(conf);
             conf.setManagedLedgerCacheSizeMB(0);
         }));
-        standby.getAdminClient().clusters().createCluster("it", address(primary.broker()));
-        for (PulsarService broker : List.of(primary.broker(), standby)) {
-            PulsarAdmin admin = broker.getAdminClient();
-
-            admin.clusters().createCluster("standby", address(standby));
-            admin.tenants()
-                    .createTenant(
-                            "geo", TenantInfo.builder().allowedClusters(BOTH).build());
-            admin.namespaces().createNamespace(NAMESPACE, BOTH);
-        }
+        standby = keep(new Standby(primary));
         shell = new OperatorShell(folder, primary.broker().getWebServiceAddress());
     }
 
     private static <T extends AutoCloseable> T keep(T part) {
         PARTS.push(part);
         return part;
-    }
-
-    private static ClusterData address(PulsarService broker) {
-        return ClusterData.builder()
-                .serviceUrl(broker.getWebServiceAddress())
-                .brokerServiceUrl(broker.getBrokerServiceUrl())
-                .build();
     }
 
     @AfterAll
@@ -116,7 +84,7 @@ class ReplicatedLossIT {
 
             assertThat(acknowledge(consumer, 15)).isEqualTo(range(10, 25));
         }
-        try (Consumer<Integer> there = onStandby(topic)) {
+        try (Consumer<Integer> there = standby.subscribe(topic)) {
             assertThat(acknowledge(there, 25)).isEqualTo(range(0, 25));
         }
     }
@@ -129,7 +97,7 @@ class ReplicatedLossIT {
             disk.makeUnreadable(ledger, 0);
             disk.makeUnreadable(ledger, 1);
             RepairResource repair = new RepairResource(
-                    primary, storage.bookies().get(0).getBookieId().getId(), NAMESPACE);
+                    primary, storage.bookies().get(0).getBookieId().getId(), Standby.NAMESPACE);
             assertThat(repair.run(true, "incomplete").get("problems").toString())
                     .contains("will stand still");
             try (Consumer<Integer> consumer = primary.client().subscribe(topic)) {
@@ -145,7 +113,7 @@ class ReplicatedLossIT {
 
     @Test
     void aReplicatorPassesOnlyTheDeletedLedger() throws Exception {
-        String topic = create("replicator");
+        String topic = standby.createTopic("replicator");
         primary.loaded(topic).getPersistentReplicator("standby").terminate().get();
         primary.client().produce(topic, 25);
         delete(topic, primary.ledgersOf(topic).get(1));
@@ -154,23 +122,14 @@ class ReplicatedLossIT {
         assertThat(commands(diagnosis.ofTopic(topic, "messages_lost"))).isEqualTo(commands(found));
         paste(found);
 
-        try (Consumer<Integer> there = onStandby(topic)) {
+        try (Consumer<Integer> there = standby.subscribe(topic)) {
             assertThat(acknowledge(there, 10)).isEqualTo(range(0, 10));
             assertThat(acknowledge(there, 5)).isEqualTo(range(20, 25));
         }
     }
 
-    private static String create(String name) throws Exception {
-        String topic = "persistent://" + NAMESPACE + "/" + name;
-        onStandby(topic).close();
-        primary.client().subscribe(topic).close();
-        Pause.until(
-                () -> primary.loaded(topic).getPersistentReplicator("standby").isConnected());
-        return topic;
-    }
-
     private static String replicated(String name) throws Exception {
-        String topic = create(name);
+        String topic = standby.createTopic(name);
         primary.client().produce(topic, 25);
         Pause.until(
                 () -> primary.loaded(topic).getPersistentReplicator("standby").getNumberOfEntriesInBacklog() == 0);
@@ -181,14 +140,6 @@ class ReplicatedLossIT {
         primary.broker().getBookKeeperClient().deleteLedger(ledger);
         primary.unload(topic);
         SnapshotNamespace.load(primary, topic);
-    }
-
-    private static Consumer<Integer> onStandby(String topic) throws Exception {
-        return standby.getClient()
-                .newConsumer(Schema.INT32)
-                .topic(topic)
-                .subscriptionName("sub")
-                .subscribe();
     }
 
     private static void paste(JsonNode finding) throws Exception {
