@@ -2,11 +2,14 @@ package io.ackrecovery.pulsar.pendingack;
 
 import io.ackrecovery.log.LogNaming;
 import io.ackrecovery.log.internal.writes.LogProperties;
-import io.ackrecovery.pulsar.logs.LogUsers;
+import io.ackrecovery.pulsar.guard.UnrecordedEnds;
+import io.ackrecovery.pulsar.logs.RefusedSubscriptions;
 import io.ackrecovery.pulsar.logs.SubscriptionName;
+import io.ackrecovery.pulsar.runtime.BrokerSupervision;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.bookkeeper.mledger.ManagedLedger;
@@ -22,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * subscription would apply and trim the records of the first. The claim is a property of the log, where other brokers
  * see it. Thread-safe; callers bound the waits.
  */
-record LogClaims(PulsarService broker, LogUsers users) {
+record LogClaims(PulsarService broker, BrokerSupervision recovery) {
     private static final Logger LOG = LoggerFactory.getLogger(LogClaims.class);
 
     /** The topic of the subscription that has claimed the log. */
@@ -30,7 +33,7 @@ record LogClaims(PulsarService broker, LogUsers users) {
 
     /** What the metadata store says about a log, from the view of one subscription. */
     sealed interface Claim {
-        /** Whether the log has no records of other subscriptions. */
+        /** Whether the subscription has claimed the log, or may claim it. */
         default boolean isExclusive() {
             return this instanceof Exclusive;
         }
@@ -41,7 +44,8 @@ record LogClaims(PulsarService broker, LogUsers users) {
         }
     }
 
-    private record Exclusive() implements Claim {}
+    /** @param mayHaveOthers whether a namesake may have written the log on a stock broker, which ignores the claim */
+    private record Exclusive(boolean mayHaveOthers) implements Claim {}
 
     private record Foreign(SubscriptionName owner) implements Claim {}
 
@@ -52,8 +56,9 @@ record LogClaims(PulsarService broker, LogUsers users) {
     CompletableFuture<Claim> find(PersistentSubscription subscription) {
         SubscriptionName name = SubscriptionName.of(subscription);
         return existing(name.withSameLog())
-                .thenCompose(others ->
-                        others.isEmpty() ? CompletableFuture.completedFuture(new Exclusive()) : read(name, others));
+                .thenCompose(others -> others.isEmpty()
+                        ? CompletableFuture.completedFuture(new Exclusive(false))
+                        : read(name, others));
     }
 
     private CompletableFuture<List<SubscriptionName>> existing(List<SubscriptionName> names) {
@@ -74,7 +79,7 @@ record LogClaims(PulsarService broker, LogUsers users) {
                 .thenCompose(exists -> exists
                         ? logs.getManagedLedgerPropertiesAsync(name.log())
                                 .thenApply(properties -> claim(properties, others))
-                        : CompletableFuture.completedFuture(new Exclusive()));
+                        : CompletableFuture.completedFuture(new Exclusive(false)));
     }
 
     private static Claim claim(Map<String, String> properties, List<SubscriptionName> others) {
@@ -85,7 +90,7 @@ record LogClaims(PulsarService broker, LogUsers users) {
                 .filter(other -> other.topic().equals(properties.get(PROPERTY)))
                 .findFirst()
                 .<Claim>map(Foreign::new)
-                .orElseGet(Exclusive::new);
+                .orElseGet(() -> new Exclusive(true));
     }
 
     /**
@@ -100,14 +105,17 @@ record LogClaims(PulsarService broker, LogUsers users) {
             Supplier<CompletableFuture<PendingAckStore>> supervised,
             Supplier<CompletableFuture<PendingAckStore>> stock) {
         SubscriptionName name = SubscriptionName.of(subscription);
-        SubscriptionName owner =
-                claim instanceof Foreign foreign ? foreign.owner() : users.take(subscription, LogClaims::isInUse);
+        SubscriptionName owner = claim instanceof Foreign foreign
+                ? foreign.owner()
+                : recovery.users().take(subscription, LogClaims::isInUse);
         if (!owner.equals(name)) {
             String reason =
                     "%s cannot acknowledge in transactions, because %s uses log %s; use another subscription name"
                             .formatted(name, owner, name.log());
             LOG.error("Log belongs to another subscription: {}", reason);
-            return CompletableFuture.completedFuture(new RefusingStore(reason));
+            RefusedSubscriptions.add(subscription, owner);
+            return CompletableFuture.completedFuture(
+                    new RefusingStore(new LiveSubscription(subscription), recovery, reason));
         }
         if (claim instanceof Shared shared) {
             LOG.warn(
@@ -115,9 +123,21 @@ record LogClaims(PulsarService broker, LogUsers users) {
                     name.log(),
                     name,
                     shared.others());
-            return stock.get();
+            return releasingForeign(subscription, stock.get());
         }
-        return supervised.get();
+        return claim instanceof Exclusive own && own.mayHaveOthers()
+                ? releasingForeign(subscription, supervised.get())
+                : supervised.get();
+    }
+
+    /** The owner also replays the acknowledgements of the other subscriptions, whose ends never reach it. */
+    private static CompletableFuture<PendingAckStore> releasingForeign(
+            PersistentSubscription subscription, CompletableFuture<PendingAckStore> store) {
+        LiveSubscription owner = new LiveSubscription(subscription);
+        Set<Long> ledgers = owner.topic().getManagedLedger().getLedgersInfo().keySet();
+        store.thenRun(() -> new UnrecordedEnds(subscription)
+                .releaseWhenEnded(() -> new HeldTransactions(owner.handle()).outside(ledgers)));
+        return store;
     }
 
     private static boolean isInUse(PersistentSubscription subscription) {

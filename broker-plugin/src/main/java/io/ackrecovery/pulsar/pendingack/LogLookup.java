@@ -93,6 +93,6 @@ final class LogLookup {
     }
 
     static LogClaims claims(LiveSubscription live, BrokerSupervision recovery) {
-        return new LogClaims(live.broker(), recovery.users());
+        return new LogClaims(live.broker(), recovery);
     }
 }

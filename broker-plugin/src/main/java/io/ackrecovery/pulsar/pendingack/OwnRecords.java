@@ -13,17 +13,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Searches a log that several subscriptions may have written for an acknowledgement of one of them. Records do not name
- * their subscription, but a ledger belongs to one topic. Read-only.
+ * Searches a log that several subscriptions may have written for an acknowledgement of one of them. Read-only.
  */
 final class OwnRecords {
 
-    private final Set<Long> ledgersOfTopic;
-    private final EntryParser parser = new EntryParser();
+    private final RecordsOfTopic records;
     private boolean isFound;
 
     private OwnRecords(Set<Long> ledgersOfTopic) {
-        this.ledgersOfTopic = ledgersOfTopic;
+        records = new RecordsOfTopic(ledgersOfTopic);
     }
 
     /** False only if the whole log was read in time, and acknowledges no message of the topic. Never fails. */
@@ -52,15 +50,7 @@ final class OwnRecords {
 
     private boolean mayBeOwn(LogEntry entry) {
         try {
-            parser.parse(entry.payload());
-
-            for (int i = 0; i < parser.count(); i++) {
-                if (parser.record(i).getPendingAckMetadatasList().stream()
-                        .anyMatch(position -> ledgersOfTopic.contains(position.getLedgerId()))) {
-                    return true;
-                }
-            }
-            return false;
+            return !records.select(entry).isEmpty();
         } catch (MalformedRecord unreadable) {
             return true;
         }

@@ -1,6 +1,5 @@
 package io.ackrecovery.lines;
 
-import static io.ackrecovery.it.support.TransactionClient.SUBSCRIPTION;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,10 +12,8 @@ import io.ackrecovery.it.support.SharedCluster;
 import io.ackrecovery.it.support.SharedCluster.ForStock;
 import io.ackrecovery.it.support.SubscriptionLogs;
 import io.ackrecovery.it.support.TransactionClient;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.bookkeeper.mledger.ManagedCursor;
-import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -27,47 +24,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Two subscriptions whose logs have the same name: {@code eu-sub} of a topic, and {@code sub} of that topic with the
- * suffix {@code -eu}. Needs its own namespace, because it leaves logs that Pulsar's own store replays.
+ * Two subscriptions whose logs have the same name. Needs its own namespace, because it leaves
+ * logs that Pulsar's own store replays.
  */
 @ExtendWith(SharedCluster.class)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 class SameLogNameIT {
+    private static final String TOPICS = "persistent://public/namesakes/";
+
     private static RunningBroker broker;
-
-    private record Subscription(String topic, String name) {
-        static Subscription first(String topic) {
-            return new Subscription("persistent://public/namesakes/" + topic + "-eu", SUBSCRIPTION);
-        }
-
-        static Subscription second(String topic) {
-            return new Subscription("persistent://public/namesakes/" + topic, "eu-" + SUBSCRIPTION);
-        }
-
-        Consumer<Integer> subscribe() throws Exception {
-            return broker.client().subscribe(topic, name);
-        }
-
-        /** Sends a message and acknowledges it. */
-        Transaction acknowledge(Transaction transaction) throws Exception {
-            try (Consumer<Integer> consumer = subscribe()) {
-                broker.client().produce(topic, 1);
-                TransactionClient.ack(consumer, transaction, 1);
-            }
-            return transaction;
-        }
-
-        List<Integer> delivered() throws Exception {
-            try (Consumer<Integer> consumer = subscribe()) {
-                return broker.client().deliveredBeforeNext(consumer);
-            }
-        }
-
-        @Override
-        public String toString() {
-            return "subscription " + name + " of topic " + topic;
-        }
-    }
 
     @BeforeAll
     static void start(@ForStock BrokerCluster cluster) throws Exception {
@@ -82,8 +47,8 @@ class SameLogNameIT {
     @ParameterizedTest(name = "second exists before the log: {0}")
     @ValueSource(booleans = {false, true})
     void theRunningSubscriptionKeepsTheLog(boolean existsBefore) throws Exception {
-        Subscription first = Subscription.first("running-" + existsBefore);
-        Subscription second = Subscription.second("running-" + existsBefore);
+        Namesake first = Namesake.first(broker, TOPICS + "running-" + existsBefore);
+        Namesake second = Namesake.second(broker, TOPICS + "running-" + existsBefore);
         if (existsBefore) {
             second.subscribe().close();
         }
@@ -107,8 +72,8 @@ class SameLogNameIT {
     @ParameterizedTest(name = "log created by a stock broker: {0}")
     @ValueSource(booleans = {false, true})
     void aSubscriptionKeepsTheLogWhileItIsNotLoaded(boolean byStock) throws Exception {
-        Subscription first = Subscription.first("unloaded-" + byStock);
-        Subscription second = Subscription.second("unloaded-" + byStock);
+        Namesake first = Namesake.first(broker, TOPICS + "unloaded-" + byStock);
+        Namesake second = Namesake.second(broker, TOPICS + "unloaded-" + byStock);
         Transaction open = broker.client().begin();
         if (byStock) {
             broker.withStockStores(() -> first.acknowledge(open));
@@ -126,8 +91,8 @@ class SameLogNameIT {
     /** The first has acknowledged all its messages, so the plug-in's store would trim the whole log. */
     @Test
     void aLogThatStockBrokersHaveSharedIsLeftToPulsarsStore() throws Exception {
-        Subscription first = Subscription.first("shared");
-        Subscription second = Subscription.second("shared");
+        Namesake first = Namesake.first(broker, TOPICS + "shared");
+        Namesake second = Namesake.second(broker, TOPICS + "shared");
         Transaction open = broker.withStockStores(() -> {
             Transaction held = second.acknowledge(broker.client().begin());
             broker.unload(second.topic());
@@ -148,8 +113,8 @@ class SameLogNameIT {
     @ParameterizedTest(name = "transaction is open: {0}")
     @ValueSource(booleans = {false, true})
     void aNamesakeWithoutTransactionsDoesNotTakeAnUnclaimedLog(boolean isOpen) throws Exception {
-        Subscription user = Subscription.first("unclaimed-" + isOpen);
-        Subscription namesake = Subscription.second("unclaimed-" + isOpen);
+        Namesake user = Namesake.first(broker, TOPICS + "unclaimed-" + isOpen);
+        Namesake namesake = Namesake.second(broker, TOPICS + "unclaimed-" + isOpen);
         namesake.subscribe().close();
         Transaction earlier =
                 broker.withStockStores(() -> user.acknowledge(broker.client().begin()));
@@ -167,8 +132,8 @@ class SameLogNameIT {
 
     @Test
     void theLogIsFreeOnceItsSubscriptionIsDeleted() throws Exception {
-        Subscription first = Subscription.first("deleted");
-        Subscription second = Subscription.second("deleted");
+        Namesake first = Namesake.first(broker, TOPICS + "deleted");
+        Namesake second = Namesake.second(broker, TOPICS + "deleted");
         TransactionClient.commit(first.acknowledge(broker.client().begin()));
         assertRefused(second, first);
 
@@ -179,7 +144,7 @@ class SameLogNameIT {
     }
 
     /** Only the acknowledgement fails: the abort succeeds, and the message is delivered again. */
-    private static void assertRefused(Subscription refused, Subscription owner) throws Exception {
+    private static void assertRefused(Namesake refused, Namesake owner) throws Exception {
         Transaction transaction = broker.client().begin();
         assertThatThrownBy(() -> refused.acknowledge(transaction))
                 .hasMessageContainingAll(refused.toString(), owner.toString());

@@ -48,6 +48,12 @@ public record TopicAdvice(String topic, boolean hasPartitions) {
         return toUnload("Unload the topic.", topic);
     }
 
+    public static Step forSharedLog() {
+        return Step.of(
+                "Move the consumers of one of the two subscriptions to a new name. Delete the old subscription only after the"
+                        + " transactions of both have ended, because Pulsar deletes the log with it.");
+    }
+
     /** Pulsar fails at the topic's own ledgers, before any recovery begins. */
     public static Step forRefusedLoad() {
         return Step.of(

@@ -29,6 +29,9 @@ enum Cause {
     NO_PERMITS("Consumers of {} get no messages.", "docs/diagnose.md#one-topic"),
     NOT_DISPATCHED("Consumers of {} get no messages.", "docs/diagnose.md#one-topic"),
     NO_CONSUMER("Messages for {} are not delivered.", "docs/diagnose.md#one-topic"),
+    SHARED_LOG(
+            "Consumers of {} cannot acknowledge in transactions.",
+            "docs/operations.md#subscriptions-with-the-same-log-name"),
     SNAPSHOT_DAMAGED(
             "Consumers of {} can wait long at its next load.", "docs/snapshots.md#a-snapshot-topic-is-damaged"),
     // These causes concern only the Pulsar cluster, whose findings have the order of ClusterFindings.

@@ -5,7 +5,7 @@ import io.ackrecovery.store.internal.TopicAdvice;
 import java.util.List;
 import java.util.Optional;
 
-/** The findings about a recovered subscription that delivers nothing. */
+/** The findings about a recovered subscription that delivers nothing, or that refuses transactions. */
 record ConsumerFindings(Observations seen) {
 
     Optional<Draft> delivery(TopicFacts partition, Subscription subscription, List<String> omitted) {
@@ -77,6 +77,18 @@ record ConsumerFindings(Observations seen) {
                                 .detail("The cause is not known. Its next entry can be read.")
                                 .step(new TopicFindings(seen).advice(partition).forNoDispatch())
                                 .step(TopicAdvice.toRestartDispatch(partition.topic())));
+    }
+
+    static Draft sharedLog(TopicFacts partition, Subscription refused) {
+        return new Draft(
+                        Cause.SHARED_LOG,
+                        "Its acknowledgement log has the same name as that of " + refused.logOwner()
+                                + ", which uses the log.")
+                .in(partition.topic(), null)
+                .subscription(refused.name())
+                .detail("Other acknowledgements work. Its earlier transactions can end if the log can be read.")
+                .lasts()
+                .step(TopicAdvice.forSharedLog());
     }
 
     private boolean hasSchemaDamage() {

@@ -114,6 +114,9 @@ record Explainer(Observations seen, long now) {
                     .step(new TopicFindings(seen).advice(partition).forNoSubscription()));
         } else {
             for (Subscription each : partition.subscriptions()) {
+                if (each.logOwner() != null) {
+                    found.add(ConsumerFindings.sharedLog(partition, each));
+                }
                 if (!isRecovering(partition, each.name())) {
                     new ConsumerFindings(seen)
                             .delivery(partition, each, omitted)

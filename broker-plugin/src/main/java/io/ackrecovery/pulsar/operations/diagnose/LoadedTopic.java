@@ -4,6 +4,8 @@ import com.google.common.collect.Range;
 import io.ackrecovery.admin.SubscriptionNames;
 import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.logs.OpenTransactions;
+import io.ackrecovery.pulsar.logs.RefusedSubscriptions;
+import io.ackrecovery.pulsar.logs.SubscriptionName;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.Hold;
 import io.ackrecovery.store.internal.CursorAdvice.Role;
@@ -164,7 +166,10 @@ record LoadedTopic(PersistentTopic topic) {
                 unread,
                 progress,
                 failure.orElse(null),
-                untried));
+                untried,
+                RefusedSubscriptions.ownerOfLog(subscription)
+                        .map(SubscriptionName::toString)
+                        .orElse(null)));
     }
 
     Stream<WaitingCursor> waitingCursors() {

@@ -65,6 +65,7 @@ record TopicFacts(
      * @param progress changes whenever the subscription reads or delivers
      * @param unreadable null if the next entry can be read, or no consumer waits for it
      * @param untried whether the next entry was not read, because the limit of reads was reached
+     * @param logOwner describes the other subscription that has this one's pending-ack log; null if there is none
      */
     record Subscription(
             String name,
@@ -74,7 +75,8 @@ record TopicFacts(
             long unread,
             String progress,
             @Nullable Unreadable unreadable,
-            boolean untried) {}
+            boolean untried,
+            @Nullable String logOwner) {}
 
     /**
      * The consumers of a subscription. Consumers on standby count only as connected.

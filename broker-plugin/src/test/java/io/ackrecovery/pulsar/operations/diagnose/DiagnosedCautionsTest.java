@@ -37,7 +37,7 @@ class DiagnosedCautionsTest {
     private static final String ENDS = "../store-actors/src/test/resources/cautions/ends.csv";
     private static final String LOSSES = "../store-actors/src/test/resources/cautions/losses.csv";
     private static final TopicFacts.Subscription IDLE = new TopicFacts.Subscription(
-            "billing", true, new TopicFacts.Consumers(1, 1, 0, false, 0, 0), 0, 0, "", null, false);
+            "billing", true, new TopicFacts.Consumers(1, 1, 0, false, 0, 0), 0, 0, "", null, false, null);
 
     @ParameterizedTest
     @CsvFileSource(files = ENDS)

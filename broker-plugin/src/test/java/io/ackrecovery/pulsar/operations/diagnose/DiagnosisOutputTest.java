@@ -53,7 +53,7 @@ class DiagnosisOutputTest {
 
     private static final Owner OWNER = Owner.answering("broker-1:8080");
     private static final Consumers READY = new Consumers(1, 1, 0, false, 0, 0);
-    private static final Subscription IDLE = new Subscription("billing", true, READY, 0, 0, "", null, false);
+    private static final Subscription IDLE = new Subscription("billing", true, READY, 0, 0, "", null, false, null);
     private static final String ACKS = "t/n/persistent/orders-billing__transaction_pending_ack";
     private static final String ERROR = "cannot read ledger 52";
     private static final String NO_BOOKIES = BKException.getMessage(BKException.Code.NotEnoughBookiesException);
@@ -226,11 +226,25 @@ class DiagnosisOutputTest {
             case RECOVERY_STOPPED -> recovering(ACKS, RecoveryPhase.STOPPED, Problem.LOST);
             case LOAD_FAILING -> topic(State.NOT_LOADED, List.of(), damage(TopicDamage.Kind.LOAD, COPIES));
             case FENCED -> {
-                List<Subscription> waiting = List.of(new Subscription("billing", true, READY, 9, 9, "", null, false));
+                List<Subscription> waiting =
+                        List.of(new Subscription("billing", true, READY, 9, 9, "", null, false, null));
                 sources.put(new TopicFacts(
                         TOPIC, OWNER, State.LOADED, List.of(), List.of(), waiting, List.of(), List.of(), null, true));
                 yield sources.diagnose();
             }
+            case SHARED_LOG ->
+                topic(
+                        State.LOADED,
+                        List.of(new Subscription(
+                                "eu-billing",
+                                true,
+                                READY,
+                                0,
+                                0,
+                                "",
+                                null,
+                                false,
+                                "subscription billing of topic " + TOPIC + "-eu")));
             case SNAPSHOT_UNAVAILABLE ->
                 recovering(
                         LogKind.bufferOf("t/n/persistent/orders"),
@@ -330,7 +344,7 @@ class DiagnosisOutputTest {
     }
 
     private Record waiting(Consumers consumers, TopicFacts.Unreadable entry) {
-        return topic(State.LOADED, List.of(new Subscription("billing", true, consumers, 9, 9, "", entry, false)));
+        return topic(State.LOADED, List.of(new Subscription("billing", true, consumers, 9, 9, "", entry, false, null)));
     }
 
     private Record unreadable(CursorAdvice.Gap gap, CopyFacts copies) {

@@ -51,7 +51,7 @@ class ExplainerTest {
     private static final Consumers READY = new Consumers(1, 1, 0, false, 0, 0);
     private static final Consumers FULL = new Consumers(1, 0, 0, false, 0, 0);
     private static final Consumers NONE = new Consumers(0, 0, 0, false, 0, 0);
-    private static final Subscription IDLE = new Subscription("s", true, READY, 0, 0, "", null, false);
+    private static final Subscription IDLE = new Subscription("s", true, READY, 0, 0, "", null, false, null);
     private static final String BUFFER = LogKind.bufferOf("t/n/persistent/orders");
 
     private final FakeSources cluster = new FakeSources();
@@ -103,7 +103,7 @@ class ExplainerTest {
 
     @Test
     void aSubscriptionThatHasReadEverythingDoesNotLookStuck() {
-        loaded(TOPIC, new Subscription("s", true, READY, 30, 0, "", null, false));
+        loaded(TOPIC, new Subscription("s", true, READY, 30, 0, "", null, false, null));
         assertThat(cluster.diagnose().checked())
                 .contains("Subscription s: 1 of 1 consumers can take messages. It has read all that can be delivered.");
     }
@@ -404,7 +404,7 @@ class ExplainerTest {
                 next == null ? null : new CursorAdvice.Gap("44:9", next + ":0", false, false),
                 null,
                 null);
-        loaded(TOPIC, new Subscription("s", true, READY, 9, 9, "", entry, false));
+        loaded(TOPIC, new Subscription("s", true, READY, 9, 9, "", entry, false, null));
         assertThat(commands(only(cause)))
                 .hasSize(commands)
                 .isSubsetOf("pulsar-admin topics reset-cursor --subscription s --messageId 47:0 " + TOPIC);
@@ -414,7 +414,7 @@ class ExplainerTest {
     void noResetIsAdvisedIfAnOlderOwnerDoesNotSayWhetherTheSubscriptionIsReplicated() {
         TopicFacts.Unreadable entry =
                 new TopicFacts.Unreadable(44, 0, true, "error", List.of(), 47L, 0, null, false, null, null, null);
-        loaded(TOPIC, new Subscription("s", true, READY, 9, 9, "", entry, false));
+        loaded(TOPIC, new Subscription("s", true, READY, 9, 9, "", entry, false, null));
 
         assertThat(commands(only("messages_lost"))).isEmpty();
     }
@@ -434,10 +434,10 @@ class ExplainerTest {
 
     @Test
     void anEntryThatWasNotReadDoesNotCountAsReadable() {
-        loaded(TOPIC, new Subscription("s", true, READY, 9, 9, "", null, true));
+        loaded(TOPIC, new Subscription("s", true, READY, 9, 9, "", null, true, null));
         assertThat(cluster.diagnose().findings()).isEmpty();
         assertThat(cluster.diagnose().incomplete()).singleElement().asString().contains("name a partition");
-        cluster.betweenLooks = () -> loaded(TOPIC, new Subscription("s", true, READY, 9, 9, "moved", null, true));
+        cluster.betweenLooks = () -> loaded(TOPIC, new Subscription("s", true, READY, 9, 9, "moved", null, true, null));
         assertThat(cluster.diagnose().incomplete()).isEmpty();
     }
 
@@ -522,7 +522,7 @@ class ExplainerTest {
     }
 
     private static Subscription waiting(Consumers consumers, String progress) {
-        return new Subscription("s", true, consumers, 9, 9, progress, null, false);
+        return new Subscription("s", true, consumers, 9, 9, progress, null, false, null);
     }
 
     private void loaded(String topic, Subscription subscription, Hold... holds) {

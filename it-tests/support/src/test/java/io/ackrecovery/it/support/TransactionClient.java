@@ -88,6 +88,14 @@ public final class TransactionClient implements AutoCloseable {
         return consumer(topic).subscriptionName(subscription).subscribe();
     }
 
+    public Consumer<Integer> subscribe(String topic, String subscription, SubscriptionType type)
+            throws PulsarClientException {
+        return consumer(topic)
+                .subscriptionName(subscription)
+                .subscriptionType(type)
+                .subscribe();
+    }
+
     /** Subscribes with acknowledgements of single messages of a batch. */
     public Consumer<Integer> subscribeToBatches(String topic) throws PulsarClientException {
         return subscribeToBatches(topic, SubscriptionType.Shared);
