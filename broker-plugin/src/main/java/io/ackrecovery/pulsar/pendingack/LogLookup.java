@@ -20,16 +20,28 @@ final class LogLookup {
     static CompletableFuture<Boolean> mustLoad(LiveSubscription live, BrokerSupervision recovery) {
         TopicLog log = live.log();
         boolean mayStayClosed = recovery.brokerSettings().keepIdleLogsClosed() && live.isFirstLoad();
+        boolean hasAsked = hasAskedForStore(live);
         return Stages.withTimeout(
                         recovery.settings().store().openTimeout(),
                         find(log),
                         () -> HandleExceptions.transientFailure(
                                 "Could not check whether log " + log.name() + " exists: timed out", null))
-                .thenCompose(found -> found.map(existing -> isNeeded(existing, live, recovery, mayStayClosed))
+                .thenCompose(found -> found.map(existing -> hasAsked
+                                ? CompletableFuture.completedFuture(true)
+                                : isNeeded(existing, live, recovery, mayStayClosed))
                         .orElseGet(() -> CompletableFuture.completedFuture(false))
                         .thenApply(isNeeded -> found.filter(existing -> isNeeded)))
-                .thenApply(found -> recovery.found().keep(live, found))
+                .thenApply(found -> recovery.found().keep(live, found) || hasAsked)
                 .exceptionallyCompose(failure -> failUnlessLoading(live, Causes.unwrap(failure)));
+    }
+
+    /**
+     * A handle that got no store starts over with this lookup. The requests of transactions stay in its queue until it
+     * has replayed a log, so it needs one even if none exists yet, or if the log is idle.
+     */
+    private static boolean hasAskedForStore(LiveSubscription live) {
+        PendingAckHandleImpl handle = live.handle();
+        return handle != null && handle.checkIfPendingAckStoreInit();
     }
 
     /** Pulsar reports a failed lookup of policies with an exception that a handle would never retry. */

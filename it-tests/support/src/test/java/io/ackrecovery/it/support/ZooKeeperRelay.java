@@ -1,5 +1,6 @@
 package io.ackrecovery.it.support;
 
+import com.google.common.collect.Streams;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -25,6 +27,7 @@ import org.apache.zookeeper.ClientCnxn;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.MultiOperationRecord;
 import org.apache.zookeeper.MultiResponse;
+import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.proto.CreateRequest;
@@ -34,7 +37,7 @@ import org.apache.zookeeper.proto.RequestHeader;
 import org.apache.zookeeper.proto.SetDataRequest;
 
 /**
- * Lies between brokers and one local ZooKeeper, and sees their writes. To lose an answer, it breaks the connection once
+ * Lies between brokers and one local ZooKeeper, and sees their reads and writes. To lose an answer, it breaks the connection once
  * ZooKeeper has carried out the write. The broker connects again, and keeps its session. Thread-safe.
  */
 public final class ZooKeeperRelay implements AutoCloseable {
@@ -50,11 +53,14 @@ public final class ZooKeeperRelay implements AutoCloseable {
 
     private record Loss(Predicate<Write> of, boolean becomesError, CompletableFuture<Write> lost) {}
 
+    private record FailedRead(Predicate<String> of, boolean breaksConnection, CompletableFuture<String> failed) {}
+
     /** In an answer: after its length, the id of the request and that of the transaction. */
     private static final int ERROR_OFFSET = 2 * Integer.BYTES + Long.BYTES;
 
     private final Queue<Write> writes = new ConcurrentLinkedQueue<>();
     private final Queue<Loss> losses = new ConcurrentLinkedQueue<>();
+    private final Queue<FailedRead> failedReads = new ConcurrentLinkedQueue<>();
     private TcpRelay relay;
 
     /** Leads a broker through this relay. */
@@ -86,7 +92,26 @@ public final class ZooKeeperRelay implements AutoCloseable {
         return loss.lost();
     }
 
-    /** All that brokers have sent, also those that have failed. */
+    /**
+     * Breaks the connection at the next read of such a path, unless the result is cancelled first. Pulsar's client
+     * repeats most reads then, but not the question whether a path exists.
+     */
+    public CompletableFuture<String> breakAtRead(Predicate<String> path) {
+        return add(new FailedRead(path, true, new CompletableFuture<>()));
+    }
+
+    /** Like {@link #breakAtRead}, but the broker gets an error, for all reads of that batch. Tests each read once. */
+    public CompletableFuture<String> failRead(Predicate<String> path) {
+        return add(new FailedRead(path, false, new CompletableFuture<>()));
+    }
+
+    private CompletableFuture<String> add(FailedRead read) {
+        failedReads.add(read);
+        read.failed().whenComplete((path, cancelled) -> failedReads.remove(read));
+        return read.failed();
+    }
+
+    /** All writes that brokers have sent, also those that have failed. */
     public List<Write> writes() {
         return List.copyOf(writes);
     }
@@ -107,6 +132,9 @@ public final class ZooKeeperRelay implements AutoCloseable {
         /** ZooKeeper notifies of a change before it answers, and a broken connection loses both. */
         private final ByteArrayOutputStream notifications = new ByteArrayOutputStream();
 
+        /** The ids of the reads whose answers become errors. */
+        private final Set<Integer> failing = ConcurrentHashMap.newKeySet();
+
         /** The first packet in each direction has no header. */
         private boolean hasRequestedSession;
 
@@ -118,6 +146,7 @@ public final class ZooKeeperRelay implements AutoCloseable {
                 RequestHeader header = read(in, new RequestHeader());
                 List<Write> sent = writesOf(header.getType(), in);
                 writes.addAll(sent);
+                onReads(packet);
                 if (losses.stream()
                         .anyMatch(loss -> !loss.lost().isDone() && sent.stream().anyMatch(loss.of()))) {
                     awaited.put(header.getXid(), new Awaited(header.getType() == OpCode.multi, sent));
@@ -127,9 +156,27 @@ public final class ZooKeeperRelay implements AutoCloseable {
             return packet;
         }
 
+        private void onReads(byte[] packet) throws IOException {
+            InputArchive in = contentOf(packet);
+            RequestHeader header = read(in, new RequestHeader());
+            for (String path : readsOf(header.getType(), in)) {
+                for (FailedRead read : failedReads) {
+                    if (read.of().test(path) && read.failed().complete(path)) {
+                        if (read.breaksConnection()) {
+                            throw new IOException("the read is lost");
+                        }
+                        failing.add(header.getXid());
+                    }
+                }
+            }
+        }
+
         @Override
         public byte[] response(InputStream zooKeeper) throws IOException {
             byte[] packet = packet(zooKeeper);
+            if (failing.remove(ByteBuffer.wrap(packet).getInt(Integer.BYTES))) {
+                ByteBuffer.wrap(packet).putInt(ERROR_OFFSET, Code.SYSTEMERROR.intValue());
+            }
             if (awaited.isEmpty()) {
                 return packet;
             }
@@ -175,6 +222,18 @@ public final class ZooKeeperRelay implements AutoCloseable {
             default -> {}
         }
         return requests.stream().map(ZooKeeperRelay::describe).toList();
+    }
+
+    private static List<String> readsOf(int type, InputArchive in) throws IOException {
+        return switch (type) {
+            case OpCode.multiRead ->
+                Streams.stream(read(in, new MultiOperationRecord()))
+                        .map(Op::getPath)
+                        .toList();
+            // These requests begin with their path.
+            case OpCode.exists, OpCode.getData, OpCode.getChildren, OpCode.getChildren2 -> List.of(in.readString(""));
+            default -> List.of();
+        };
     }
 
     private static Write describe(Record request) {

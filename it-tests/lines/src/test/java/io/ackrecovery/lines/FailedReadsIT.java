@@ -1,0 +1,265 @@
+package io.ackrecovery.lines;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.Multiset;
+import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.Coordinators;
+import io.ackrecovery.it.support.HangingCases;
+import io.ackrecovery.it.support.Pause;
+import io.ackrecovery.it.support.RunningBroker;
+import io.ackrecovery.it.support.TransactionClient;
+import io.ackrecovery.it.support.ZooKeeperRelay;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.apache.commons.lang3.reflect.FieldUtils;
+import org.apache.pulsar.client.api.Consumer;
+import org.apache.pulsar.client.api.Message;
+import org.apache.pulsar.client.api.transaction.Transaction;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.metadata.api.MetadataStore;
+import org.apache.pulsar.metadata.impl.AbstractMetadataStore;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * A read of the metadata store fails during a load or a request, and the traffic goes on without a person. Each test
+ * repeats its steps, and fails another of their reads each time, until none is left. So it also finds reads that are
+ * added later.
+ */
+@Timeout(value = 6, unit = TimeUnit.MINUTES)
+class FailedReadsIT {
+    private static final String TOPICS = "persistent://public/default/";
+
+    /**
+     * Our own nodes, and all that is stored about managed ledgers, cursors, ledgers and the cookies of bookies. Only Pulsar
+     * reads the cursor of the subscription under test, and Pulsar 5 fails a commit if that read fails.
+     */
+    private static final Pattern MAY_BE_OURS =
+            Pattern.compile("/ack-recovery.*|/managed-ledgers/(?!.*\\d-eu/sub$).*|/ledgers/(cookies.*|[\\d/]+L\\d+)");
+
+    private static final ZooKeeperRelay RELAY = new ZooKeeperRelay();
+
+    private static BrokerCluster cluster;
+    private static RunningBroker broker;
+    private static TransactionClient client;
+    private static AbstractMetadataStore store;
+    private static int runs;
+
+    private interface Scenario {
+        /** Prepares a run with a new number, and returns the steps in which a read fails. */
+        RunningBroker.Steps prepare(int run) throws Exception;
+    }
+
+    @BeforeAll
+    static void start() throws Exception {
+        cluster = BrokerCluster.withoutGarbageCollection(1);
+        broker = cluster.run(BrokerCluster.OURS, conf -> {
+            RELAY.configure(conf);
+            BrokerCluster.keepMessages(conf);
+            BrokerCluster.keepIdleLogsClosed(conf);
+            conf.setMetadataStoreBatchingEnabled(false);
+            conf.setBrokerDeleteInactiveTopicsEnabled(false);
+            conf.getProperties().setProperty("ackRecoverySupervisorBackoffMin", "10ms");
+        });
+        client = broker.client();
+        MetadataStore local = broker.broker().getLocalMetadataStore();
+        // Pulsar 5 wraps the store, so that it can migrate to another one.
+        store = (AbstractMetadataStore)
+                (local instanceof AbstractMetadataStore ? local : FieldUtils.readField(local, "sourceStore", true));
+        // The plug-in reads below these only if they exist.
+        for (String root : List.of("losses", "forgotten", "decisions", "approvals")) {
+            store.put("/ack-recovery/" + root, new byte[0], Optional.empty()).get();
+        }
+        // Creates the system topics.
+        LostLedger.writeHealthy(broker);
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        broker.close();
+        RELAY.close();
+        cluster.close();
+    }
+
+    @Test
+    void theConnectionBreaksAtTheLookForANamesake() throws Exception {
+        RunningBroker.Steps acknowledge = firstAcknowledgement(TOPICS + "broken-eu");
+        store.invalidateAll();
+        CompletableFuture<String> broken = RELAY.breakAtRead(path -> path.endsWith("/broken/eu-sub"));
+
+        acknowledge.run();
+
+        assertThat(broken).isCompleted();
+    }
+
+    @Test
+    void theFirstAcknowledgementOfASubscription() throws Exception {
+        assertThat(failEachRead(run -> firstAcknowledgement(TOPICS + "first" + run + "-eu")))
+                .anyMatch(path -> path.endsWith("/eu-sub"))
+                .anyMatch(path -> path.startsWith("/ack-recovery/losses/"));
+    }
+
+    private static RunningBroker.Steps firstAcknowledgement(String topic) throws Exception {
+        Consumer<Integer> consumer = client.subscribe(topic);
+        client.produce(topic, 1);
+        List<Message<Integer>> received = TransactionClient.receive(consumer, 1);
+        Transaction transaction = client.begin();
+        return () -> {
+            TransactionClient.ack(consumer, transaction, received);
+            TransactionClient.commit(transaction);
+            consumer.close();
+        };
+    }
+
+    @Test
+    void theLoadOfATopicAndItsSubscription() throws Exception {
+        List<String> failed = failEachRead(run -> {
+            Namesake subscription = Namesake.first(broker, TOPICS + "load" + run);
+            Transaction open = subscription.acknowledge(client.begin());
+            client.produce(subscription.topic(), 1, 1);
+            client.produce(subscription.topic(), open, 2, 1);
+            broker.unload(subscription.topic());
+            return () -> {
+                load(subscription.topic());
+                try (Consumer<Integer> consumer = subscription.subscribe()) {
+                    assertThat(client.deliveredBefore(consumer, 1)).isEmpty();
+                    TransactionClient.commit(open);
+                    assertThat(client.deliveredBefore(consumer, 2)).isEmpty();
+                }
+            };
+        });
+
+        assertThat(failed).contains("/ack-recovery/losses").anyMatch(path -> path.endsWith("/eu-sub"));
+    }
+
+    @Test
+    void theLoadOfAnIdleLogAndItsNextAcknowledgement() throws Exception {
+        List<String> failed = failEachRead(run -> {
+            Namesake subscription = Namesake.first(broker, TOPICS + "idle" + run);
+            TransactionClient.commit(subscription.acknowledge(client.begin()));
+            broker.unload(subscription.topic());
+            return () -> {
+                load(subscription.topic());
+                TransactionClient.commit(subscription.acknowledge(client.begin()));
+            };
+        });
+
+        assertThat(failed).anyMatch(path -> path.endsWith("/__pending_ack_state"));
+    }
+
+    @Test
+    void theLoadOfASubscriptionThatIsRefusedItsLog() throws Exception {
+        Namesake owner = Namesake.first(broker, TOPICS + "shared");
+        Namesake refused = Namesake.second(broker, TOPICS + "shared");
+        for (Namesake each : List.of(owner, refused)) {
+            broker.withStockStores(() -> each.acknowledge(client.begin()));
+            broker.unload(each.topic());
+        }
+        owner.subscribe().close();
+
+        List<String> failed = failEachRead(run -> {
+            broker.unload(refused.topic());
+            return () -> {
+                load(refused.topic());
+                refused.subscribe().close();
+                assertThat(broker.loaded(refused.topic())
+                                .getSubscription(refused.name())
+                                .getTransactionPendingAckStats(false)
+                                .ongoingTxnSize)
+                        .isOne();
+            };
+        });
+
+        assertThat(failed).anyMatch(path -> path.endsWith("/shared-eu/sub"));
+    }
+
+    @Test
+    void theLoadOfACoordinator() throws Exception {
+        Coordinators coordinators = Coordinators.of(broker.broker());
+        List<String> failed = failEachRead(run -> {
+            long id = 100 + run;
+            coordinators.load(id);
+            TxnID open = coordinators.begin(id);
+            coordinators.unload(id);
+            return () -> {
+                coordinators.loadEventually(id);
+                coordinators.commit(open);
+            };
+        });
+
+        assertThat(failed).contains("/ack-recovery/forgotten").anyMatch(path -> path.contains("/decisions"));
+    }
+
+    @Test
+    void theAbortOfATransactionThatALowWaterMarkHasPassed() throws Exception {
+        List<String> failed = failEachRead(run -> {
+            String topic = TOPICS + "leftover" + run;
+            client.subscribe(topic).close();
+            TxnID left =
+                    new HangingCases(broker).send(topic, Duration.ofHours(1)).getTxnID();
+            Transaction next = client.begin();
+            client.produce(topic, next, 5, 1);
+            TxnID id = next.getTxnID();
+            return () -> {
+                broker.loaded(topic)
+                        .getTransactionBuffer()
+                        .commitTxn(id, left.getLeastSigBits())
+                        .get();
+                try (Consumer<Integer> consumer = client.subscribe(topic)) {
+                    assertThat(client.deliveredBefore(consumer, 5)).doesNotContain(0);
+                }
+            };
+        });
+
+        assertThat(failed).anyMatch(path -> path.contains("/decisions"));
+    }
+
+    /** Pulsar's own reads of the topic can fail its load, which a client then repeats. */
+    private static void load(String topic) {
+        Pause.until(() -> broker.broker()
+                .getBrokerService()
+                .getTopic(topic, false)
+                .handle((loaded, failure) -> failure == null && loaded.isPresent())
+                .get());
+    }
+
+    /** Returns the paths of the failed reads. */
+    private static List<String> failEachRead(Scenario scenario) throws Exception {
+        List<String> paths = new ArrayList<>();
+        Set<String> tried = ConcurrentHashMap.newKeySet();
+        while (true) {
+            RunningBroker.Steps steps = scenario.prepare(runs++);
+            store.invalidateAll();
+            Multiset<String> seen = ConcurrentHashMultiset.create();
+            CompletableFuture<String> failed = RELAY.failRead(path -> {
+                // Parallel reads change their order, so each path is counted by itself, without the numbers of the run.
+                String kind = path.replaceAll("\\d+", "");
+                return MAY_BE_OURS.matcher(path).matches() && tried.add(kind + " " + seen.add(kind, 1));
+            });
+            try {
+                steps.run();
+            } catch (Exception | AssertionError stalled) {
+                throw new AssertionError(
+                        "after the failed read of " + failed.getNow("nothing") + ", and before it " + paths, stalled);
+            } finally {
+                failed.cancel(false);
+            }
+            if (failed.isCancelled()) {
+                System.out.println("Failed reads: " + paths);
+                return paths;
+            }
+            paths.add(failed.get());
+        }
+    }
+}
