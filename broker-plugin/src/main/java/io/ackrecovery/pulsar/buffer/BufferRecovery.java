@@ -157,6 +157,8 @@ final class BufferRecovery implements AbortedTxnProcessor {
         if (answer.isDone() || failed.getAndSet(true)) {
             return;
         }
+        // The answer to a skip's write may be lost.
+        new StoppedReplication(topic).resumeIfFenced();
         Duration delay = topic.isClosingOrDeleting() ? Duration.ZERO : reloads.onFailed(topic.getName());
         if (delay.isZero()) {
             answer.completeExceptionally(failure);

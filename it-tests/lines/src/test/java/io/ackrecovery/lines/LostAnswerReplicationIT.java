@@ -1,13 +1,16 @@
 package io.ackrecovery.lines;
 
+import static io.ackrecovery.lines.MetadataWrite.APPROVED_GAPS;
 import static io.ackrecovery.lines.MetadataWrite.HAD_TRANSACTIONS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Pause;
+import io.ackrecovery.it.support.RecoveryResource;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.TransactionClient;
 import io.ackrecovery.lines.LostAnswers.Loses;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl;
@@ -41,7 +44,7 @@ class LostAnswerReplicationIT {
             BrokerCluster.serveApi(conf);
             conf.setBrokerDeleteInactiveTopicsEnabled(false);
         });
-        standby = new Standby(primary);
+        standby = Standby.thatOnlyReceives(primary);
     }
 
     @AfterAll
@@ -76,6 +79,26 @@ class LostAnswerReplicationIT {
             assertThat(primary.client().deliveredBefore(there, BACKLOG))
                     .containsAll(IntStream.range(0, BACKLOG).boxed().toList());
         }
+    }
+
+    @Test
+    @Loses(APPROVED_GAPS)
+    void atASkip() throws Exception {
+        String topic = standby.createTopic("skipped");
+        Transaction open = primary.client().begin();
+        primary.client().produce(topic, open, 0, 1);
+        primary.client().produce(topic, 1, BACKLOG);
+        List<Long> ledgers = primary.ledgersOf(topic);
+        primary.unload(topic);
+        primary.broker().getBookKeeperClient().deleteLedger(ledgers.get(1));
+        PersistentTopic first = SnapshotNamespace.load(primary, topic);
+        RecoveryResource recovery =
+                new RecoveryResource(primary, first.getManagedLedger().getName() + "__transaction_buffer");
+
+        ANSWERS.lose(APPROVED_GAPS, "/skipped");
+        recovery.skipAll();
+
+        awaitReload(first);
     }
 
     private static void awaitReload(PersistentTopic fenced) {

@@ -47,7 +47,7 @@ class ReplicatedLossIT {
             BrokerCluster.serveApi(conf);
             conf.setManagedLedgerCacheSizeMB(0);
         }));
-        standby = keep(new Standby(primary));
+        standby = keep(Standby.inBothDirections(primary));
         shell = new OperatorShell(folder, primary.broker().getWebServiceAddress());
     }
 

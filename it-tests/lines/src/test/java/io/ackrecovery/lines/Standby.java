@@ -25,7 +25,16 @@ final class Standby implements AutoCloseable {
     private final RunningBroker primary;
     private final PulsarService broker;
 
-    Standby(RunningBroker primary) throws Exception {
+    static Standby inBothDirections(RunningBroker primary) throws Exception {
+        return new Standby(primary, BOTH);
+    }
+
+    /** Its replicators would be clients of the primary's topics. */
+    static Standby thatOnlyReceives(RunningBroker primary) throws Exception {
+        return new Standby(primary, Set.of(NAME));
+    }
+
+    private Standby(RunningBroker primary, Set<String> replicatesTo) throws Exception {
         this.primary = primary;
         ServiceConfiguration plain = BrokerCluster.configuration(storage.metadataUrl(), BrokerCluster.STOCK);
         plain.setClusterName(NAME);
@@ -40,7 +49,7 @@ final class Standby implements AutoCloseable {
             admin.tenants()
                     .createTenant(
                             "geo", TenantInfo.builder().allowedClusters(BOTH).build());
-            admin.namespaces().createNamespace(NAMESPACE, BOTH);
+            admin.namespaces().createNamespace(NAMESPACE, each.equals(broker) ? replicatesTo : BOTH);
         }
     }
 
