@@ -1,0 +1,156 @@
+package io.ackrecovery.lines;
+
+import static io.ackrecovery.it.support.TransactionClient.SUBSCRIPTION;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.Interception;
+import io.ackrecovery.it.support.Pause;
+import io.ackrecovery.it.support.RunningBroker;
+import io.ackrecovery.it.support.SharedCluster;
+import io.ackrecovery.it.support.SharedCluster.ForStock;
+import io.ackrecovery.it.support.SubscriptionLogs;
+import io.ackrecovery.it.support.TransactionClient;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.bookkeeper.mledger.ManagedLedgerException.MetaStoreException;
+import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
+import org.apache.bookkeeper.mledger.impl.MetaStore.MetaStoreCallback;
+import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
+import org.apache.pulsar.broker.service.persistent.PersistentTopic;
+import org.apache.pulsar.client.admin.PulsarAdminException;
+import org.apache.pulsar.client.admin.Topics;
+import org.apache.pulsar.client.api.Consumer;
+import org.apache.pulsar.client.api.transaction.Transaction;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The metadata store fails while a subscription is being deleted. Pulsar has closed the subscription's handle by then. */
+@ExtendWith(SharedCluster.class)
+@Timeout(value = 3, unit = TimeUnit.MINUTES)
+class FailedDeletionIT {
+    private static final String TOPICS = "persistent://public/default/failed-deletion-";
+
+    /** The logs whose metadata cannot be read, with the number of attempts. */
+    private static final Map<Object, AtomicInteger> FAILING = new ConcurrentHashMap<>();
+
+    private static RunningBroker broker;
+
+    /** What the subscription's recovery does when the deletion begins. */
+    enum Recovery {
+        RETRIES_TO_OPEN,
+        RETRIES_TO_READ
+    }
+
+    @BeforeAll
+    static void start(@ForStock BrokerCluster cluster) throws Exception {
+        broker = cluster.run(BrokerCluster.OURS);
+        Interception.wrapField(
+                ManagedLedgerFactoryImpl.class,
+                "store",
+                broker.broker().getDefaultManagedLedgerFactory(),
+                (store, method, arguments) -> {
+                    AtomicInteger attempts =
+                            method.getName().equals("getManagedLedgerInfo") ? FAILING.get(arguments[0]) : null;
+                    if (attempts == null) {
+                        return Interception.proceed(store, method, arguments);
+                    }
+                    attempts.incrementAndGet();
+                    MetaStoreCallback<?> callback = (MetaStoreCallback<?>) arguments[arguments.length - 1];
+                    CompletableFuture.runAsync(
+                            () -> callback.operationFailed(new MetaStoreException("connection lost")));
+                    return null;
+                });
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        broker.close();
+    }
+
+    @ParameterizedTest(name = "{0}, force: {1}")
+    @CsvSource({"RETRIES_TO_OPEN, false", "RETRIES_TO_OPEN, true", "RETRIES_TO_READ, false", "RETRIES_TO_READ, true"})
+    void theSubscriptionLoadsWithItsTransactions(Recovery recovery, boolean force) throws Exception {
+        String topic = TOPICS + recovery + "-" + force;
+        String log = SubscriptionLogs.name(topic);
+        Transaction open = acknowledgeFirstOfTwo(topic);
+        long ledger = broker.ledgersOfLog(topic).get(0);
+        broker.unload(topic);
+        if (recovery == Recovery.RETRIES_TO_OPEN) {
+            loadUntilOpeningIsRetried(topic);
+        } else {
+            broker.tap().failReads(ledger, Integer.MAX_VALUE);
+            Pause.until(load(topic)::checkIfPendingAckStoreInit);
+            FAILING.put(log, new AtomicInteger());
+        }
+        PersistentTopic loaded = broker.loaded(topic);
+
+        assertThatThrownBy(() -> topics().deleteSubscription(topic, SUBSCRIPTION, force))
+                .isInstanceOf(PulsarAdminException.class);
+        FAILING.remove(log);
+        broker.tap().failReads(ledger, 0);
+
+        try (Consumer<Integer> consumer = broker.client().subscribeAsync(topic).get(30, TimeUnit.SECONDS)) {
+            assertThat(broker.client().deliveredBeforeNext(consumer)).containsExactly(1);
+        }
+        TransactionClient.commit(open);
+        assertThat(broker.loaded(topic)).as("the topic's other clients stay").isSameAs(loaded);
+    }
+
+    @Test
+    void aRepeatedDeletionRemovesTheSubscriptionAndItsLog() throws Exception {
+        String topic = TOPICS + "repeated";
+        String log = SubscriptionLogs.name(topic);
+        acknowledgeFirstOfTwo(topic);
+        broker.unload(topic);
+        loadUntilOpeningIsRetried(topic);
+        PersistentSubscription closed = broker.subscription(topic);
+        assertThatThrownBy(() -> topics().deleteSubscription(topic, SUBSCRIPTION))
+                .isInstanceOf(PulsarAdminException.class);
+        FAILING.remove(log);
+        Pause.until(() -> broker.subscription(topic) != closed);
+
+        topics().deleteSubscription(topic, SUBSCRIPTION);
+
+        assertThat(topics().getSubscriptions(topic)).isEmpty();
+        assertThat(broker.broker()
+                        .getDefaultManagedLedgerFactory()
+                        .asyncExists(log)
+                        .get())
+                .isFalse();
+    }
+
+    private static Transaction acknowledgeFirstOfTwo(String topic) throws Exception {
+        Transaction transaction = broker.client().begin();
+        try (Consumer<Integer> consumer = broker.client().subscribe(topic)) {
+            broker.client().produce(topic, 2);
+            TransactionClient.ack(consumer, transaction, 1);
+        }
+        return transaction;
+    }
+
+    private static void loadUntilOpeningIsRetried(String topic) throws Exception {
+        AtomicInteger attempts = new AtomicInteger();
+        FAILING.put(SubscriptionLogs.name(topic), attempts);
+        load(topic);
+        Pause.until(() -> attempts.get() > 1);
+    }
+
+    private static PersistentSubscription load(String topic) throws Exception {
+        broker.broker().getBrokerService().getTopicIfExists(topic).get(15, TimeUnit.SECONDS);
+        return broker.subscription(topic);
+    }
+
+    private static Topics topics() throws Exception {
+        return broker.broker().getAdminClient().topics();
+    }
+}
