@@ -30,6 +30,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 final class SizedNode implements AutoCloseable {
     final EventLoop loop;
     final SizedLogs logs;
+    final SickLogs sick;
     final Map<String, Outcome> outcomes = new HashMap<>();
     final Map<String, Throwable> failures = new HashMap<>();
     final Set<String> closed = new HashSet<>();
@@ -40,14 +41,29 @@ final class SizedNode implements AutoCloseable {
     private ActorRef<RecoverySupervisor.Closed> closeInbox;
 
     SizedNode(long seed, long budgetBytes) {
-        Config config = ConfigFactory.parseString("ack-recovery.log.replay-bytes = " + budgetBytes)
-                .withFallback(ConfigFactory.load());
+        this(seed, "ack-recovery.log.replay-bytes = " + budgetBytes);
+    }
+
+    SizedNode(long seed, String overrides) {
+        Config config = ConfigFactory.parseString(overrides).withFallback(ConfigFactory.load());
         RecoverySettings settings = RecoverySettings.create(config);
         loop = new EventLoop(seed);
         system = new VirtualSystem(loop, config);
         loop.begin();
         logs = new SizedLogs(loop, settings.log());
+        sick = new SickLogs(logs);
         RecoveryObserver observer = new RecoveryObserver() {
+            @Override
+            public void phaseChanged(String id, RecoveryPhase a, RecoveryPhase b) {
+                if (id.equals(System.getProperty("dbg"))) System.out.println("DBG " + loop.nanos() / 1e9 + " " + b);
+            } // DBG
+
+            @Override
+            public void waiting(String id, String s, boolean q) {
+                if (id.equals(System.getProperty("dbg")))
+                    System.out.println("DBG " + loop.nanos() / 1e9 + " waiting " + s + q);
+            } // DBG
+
             @Override
             public void attemptFailed(String id, int attempt, RecoveryPhase phase, Throwable cause, Verdict verdict) {
                 if (!(cause instanceof AttemptGivenUp)) {
@@ -57,7 +73,7 @@ final class SizedNode implements AutoCloseable {
         };
         system.spawn(
                 RecoverySupervisor.create(
-                        LogRecovery.factory(logs, settings.store()),
+                        LogRecovery.factory(sick, settings.store()),
                         PendingAckFailurePolicy.standard(),
                         settings.supervisor(),
                         observer,
@@ -71,7 +87,15 @@ final class SizedNode implements AutoCloseable {
     }
 
     void recover(String log, RecordHandler<LogEntry> target) {
-        supervisor.tell(new RecoverySupervisor.Recover<>(log, LogRecovery.of(log, target), false, inbox));
+        recover(log, target, false);
+    }
+
+    void recover(String log, RecordHandler<LogEntry> target, boolean isUrgent) {
+        supervisor.tell(new RecoverySupervisor.Recover<>(log, LogRecovery.of(log, target), false, isUrgent, inbox));
+    }
+
+    void storageReturned() {
+        supervisor.tell(new RecoverySupervisor.StorageReturned(Set.of()));
     }
 
     void close(String log) {
