@@ -12,6 +12,7 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.internal.KeptIds;
 import io.ackrecovery.store.record.TxnId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -110,6 +111,21 @@ class LeftoversTest {
         assertThat(ends).startsWith("commit 1");
     }
 
+    @Test
+    void aKeptIdStaysOpenUntilItIsEndedOtherwise() {
+        stored.put(KeptIds.pathOf(0), decision("1 3:0 0-1"));
+
+        CompletableFuture<Void> cleanUp = abort(id(1));
+        leftovers.resumeIfEnded();
+        assertThat(cleanUp).isNotDone();
+
+        end("commit", id(1));
+        leftovers.resumeIfEnded();
+        assertThat(cleanUp).isCompleted();
+        assertThat(abort(id(2))).isCompleted();
+        assertThat(ends).containsExactly("commit 1", "abort 2");
+    }
+
     private CompletableFuture<Void> abort(TxnID transaction) {
         return leftovers.abort(transaction, MARK, () -> end("abort", transaction));
     }
@@ -136,6 +152,7 @@ class LeftoversTest {
         PersistentTopic topic = mock(PersistentTopic.class, RETURNS_DEEP_STUBS);
         PulsarService broker = topic.getBrokerService().getPulsar();
         doReturn(new ServiceConfiguration()).when(broker).getConfiguration();
+        when(broker.getLocalMetadataStore().sync(any())).thenReturn(completedFuture(null));
         when(broker.getLocalMetadataStore().get(any()))
                 .thenAnswer(
                         call -> stored.getOrDefault(call.<String>getArgument(0), completedFuture(Optional.empty())));

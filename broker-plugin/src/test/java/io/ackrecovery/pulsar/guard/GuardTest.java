@@ -24,11 +24,13 @@ class GuardTest {
             "GuardSettings",
             "GuardedSubscription",
             "HandleCallbacks",
+            "KeptAcks",
             "LeftoverParts",
             "Redeliveries",
             "SurroundedAnswer",
             "TransactionCopy",
             "TransactionReader",
+            "UnrecordedEnds",
             "package-info");
 
     @Test

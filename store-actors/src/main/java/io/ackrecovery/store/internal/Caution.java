@@ -40,8 +40,7 @@ public enum Caution {
             "Find out how it has ended elsewhere",
             "The id probably comes from another Pulsar cluster, after a migration or failover, and may have been"
                     + " committed there. First ask that cluster's coordinator, then the application."
-                    + " Neither 'not found' nor an unanswered commit means aborted."
-                    + " After a migration, restart the clients with the service URL of this Pulsar cluster."),
+                    + " Neither 'not found' nor an unanswered commit means aborted."),
 
     SEARCH_IF_LOG_WAS_CUT(
             onEnd(end -> end.facts().isForeign() && !end.facts().has(SEARCHED_ALL, NO_COORDINATOR)),

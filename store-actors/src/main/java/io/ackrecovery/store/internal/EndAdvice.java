@@ -36,7 +36,9 @@ public record EndAdvice(Ruling ruling, TransactionFacts facts, Optional<String> 
         paragraphs.add(
                 ends.isEmpty()
                         ? "No end is safe now. Without --yes, end-transaction shows what --commit or --abort needs."
-                        : String.join(" ", ends.stream().map(this::effect).toList()) + " An end cannot be undone.");
+                        : String.join(" ", ends.stream().map(this::effectOnData).toList())
+                                + (ends.stream().anyMatch(this::announcesJump) ? " " + JUMPS : "")
+                                + " An end cannot be undone.");
         return List.copyOf(paragraphs);
     }
 
@@ -104,7 +106,11 @@ public record EndAdvice(Ruling ruling, TransactionFacts facts, Optional<String> 
 
     /** What this end does, as sentences. */
     public String effect(Decision end) {
-        return (end == COMMIT ? effectOfCommit() : effectOfAbort()) + (announcesJump(end) ? " " + JUMPS : "");
+        return effectOnData(end) + (announcesJump(end) ? " " + JUMPS : "");
+    }
+
+    private String effectOnData(Decision end) {
+        return end == COMMIT ? effectOfCommit() : effectOfAbort();
     }
 
     private boolean announcesJump(Decision end) {

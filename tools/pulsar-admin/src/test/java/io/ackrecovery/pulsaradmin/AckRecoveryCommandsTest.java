@@ -343,7 +343,7 @@ class AckRecoveryCommandsTest {
 
     @Test
     void withoutAConfirmationNothingEndsAndAScriptFails() throws Exception {
-        scriptHanging("a", "in_doubt");
+        scriptHanging("a", "commit_marker");
         scriptHanging("b", "commit_marker");
 
         assertFails("only with --yes", "end-transaction", Map.of("--transaction", "(0,1)", "--commit", true));

@@ -198,7 +198,7 @@ class ExplainerTest {
             assertThat(found.details()).containsSequence(ruling.advice().explanation());
             assertThat(ruling.offered())
                     .allSatisfy(end -> assertThat(found.details().toString())
-                            .contains(ruling.advice().effect(end)));
+                            .contains(ruling.advice().effect(end).split("(?<=[.]) ", -1)));
         }
     }
 
@@ -304,7 +304,7 @@ class ExplainerTest {
         loaded(TOPIC, waiting(NONE, ""));
         List<Finding> findings = cluster.diagnose().findings();
         assertThat(findings).extracting(Finding::cause).containsExactly("recovery_stopped", "no_consumer");
-        assertThat(findings.get(0).steps().get(1).text()).contains("Stop transactional clients");
+        assertThat(findings.get(0).steps().get(1).text()).contains("keep transactional clients stopped");
     }
 
     @Test
