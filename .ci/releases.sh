@@ -1,8 +1,7 @@
 # shellcheck shell=bash
 # Builds earlier releases from the git history. Source it in the project's root, after stages.sh.
 
-# The plug-in's internal classes are in a nested jar, which is not compared.
-libraries=(supervisor bookkeeper-io bookkeeper-io/metadata store-actors tools/admin tools/simulation broker-plugin)
+libraries=(supervisor bookkeeper-io bookkeeper-io/metadata store-actors tools/{operations,admin,simulation} broker-plugin)
 
 # Takes the root of a checkout that is built.
 jars() {

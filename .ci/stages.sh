@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # What the scripts of this folder share. Source it in the project's root.
 
-# The releases whose public classes are compared, the oldest first.
+# The releases, the oldest first. Data of each must open, and the documented programs of the last one must work.
 # shellcheck disable=SC2034
-releases=(89fa5b84 f582c965 efd829a0 d5b4ac4c f1e48707 868805d6 de3d2b25 b11722a0 3c8a1cea)
+releases=(89fa5b84 f582c965 efd829a0 d5b4ac4c f1e48707 868805d6 de3d2b25 b11722a0 3c8a1cea 58963473)
 
 # The releases of Pulsar on which the tests tagged "control" have passed. On any other, .ci/run has these tests.
 controlled=(4.0.8 4.2.4 5.0.2)
@@ -58,7 +58,7 @@ tools_of() {
   cat "$1/target/class-path"
 }
 
-# Prints the class path of Error Prone, NullAway, japicmp and JUnit's console.
+# Prints the class path of Error Prone, NullAway and JUnit's console.
 tools() {
   tools_of .ci/tools
 }

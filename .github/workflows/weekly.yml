@@ -11,7 +11,7 @@ jobs:
       fail-fast: false
       matrix:
         script:
-          - weekly install build compatibility tagged seeds peer
+          - weekly install build tagged seeds peer
           - weekly install build pulsar-4.0 faults-4.0
           - weekly install build pulsar-4.2 faults-4.2
           - weekly install build pulsar-5.0 faults-5.0
@@ -25,7 +25,7 @@ jobs:
       options: --shm-size=1g
     timeout-minutes: 180
     steps:
-      # Without git, the checkout has no history, from which .ci/compatibility builds the releases.
+      # Without git, the checkout has no history, from which the stage damaged-upgrade builds the releases.
       - run: apt-get update -q && apt-get install -q -y --no-install-recommends git ca-certificates procps
       - uses: actions/checkout@v4
         with:

@@ -18,7 +18,6 @@ final class Links {
     private static final Pattern REFERENCE = Pattern.compile("(?<![\\w/])(docs/[\\w/-]+\\.md(#[\\w-]+)?)");
     private static final Pattern CODE = Pattern.compile("(?s)```.*?```");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
-    private static final Pattern FORMER_HEADING = Pattern.compile("<a id=\"([\\w-]+)\"></a>");
     private static final Pattern TEXT_FILE = Pattern.compile("[^.]+|.+\\.(md|java|conf|ya?ml|json|js|html|xml|sh)");
     private static final Pattern IGNORED_FOLDER = Pattern.compile("target|\\.(?!ci$|github$).*");
 
@@ -44,14 +43,12 @@ final class Links {
                 : matches(REFERENCE, read(file)).map(target -> new Link(file, root, target));
     }
 
-    /** As GitHub derives them from headings, and those that a renamed heading has left. */
+    /** As GitHub derives them from headings. */
     private static Stream<String> anchors(Path page) {
-        return Stream.concat(
-                matches(FORMER_HEADING, prose(page)),
-                matches(HEADING, prose(page))
-                        .map(heading -> heading.toLowerCase(Locale.ROOT)
-                                .replaceAll("[^\\w -]", "")
-                                .replace(' ', '-')));
+        return matches(HEADING, prose(page))
+                .map(heading -> heading.toLowerCase(Locale.ROOT)
+                        .replaceAll("[^\\w -]", "")
+                        .replace(' ', '-'));
     }
 
     /** Does not enter build folders, whose files come and go while other tests run. */

@@ -6,7 +6,6 @@ import io.ackrecovery.distribution.Links.Link;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,12 +26,10 @@ class ManualLinksIT {
     @Test
     void anOperatorIsNeverSentToThePagesForDevelopers() {
         Path manual = Path.of("..", "docs");
-        // The index, and two former pages that only forward.
-        Set<String> exempt = Set.of("README.md", "faults.md", "differential.md");
 
         assertThat(Links.below(manual))
                 .filteredOn(link -> manual.equals(link.source().getParent()))
-                .filteredOn(link -> !exempt.contains(link.source().toFile().getName()))
+                .filteredOn(link -> !link.source().endsWith("README.md"))
                 .isNotEmpty()
                 .filteredOn(link -> link.target().contains("development/"))
                 .isEmpty();

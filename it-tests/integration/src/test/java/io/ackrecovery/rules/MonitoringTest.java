@@ -113,6 +113,24 @@ class MonitoringTest {
                 .allSatisfy(family -> assertThat(dashboard).contains(family));
     }
 
+    /** The file has the types and labels that {@link #exposed()} gave in release 1.7.0. */
+    @Test
+    void everyMetricOfTheLastReleaseStillExists() {
+        List<String> today = new ArrayList<>();
+        for (String line : exposed.lines().toList()) {
+            today.add(line.replace("# TYPE ", ""));
+            SAMPLE_LABEL
+                    .matcher(line)
+                    .results()
+                    .forEach(label -> today.add(line.replaceAll("\\{.*", " ") + label.group(1)));
+        }
+
+        assertThat(Project.read("it-tests/integration/src/test/resources/released/metrics.txt")
+                        .lines())
+                .hasSizeGreaterThan(22)
+                .isSubsetOf(today);
+    }
+
     private void assertMetricsAndLabelsExist(String query) {
         Set<String> metrics = METRIC.matcher(query)
                 .results()

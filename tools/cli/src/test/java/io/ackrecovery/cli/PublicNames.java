@@ -30,9 +30,11 @@ final class PublicNames {
     private static final Pattern LABEL = Pattern.compile("(?:ack_recovery_\\w+|error_type|le)=\"[^\"]*\"");
     private static final Map<String, String> DOCUMENTS = Map.of(
             "audit", "audit.AuditReport",
+            "check", "check.CheckReport",
             "demo", "demo.DemoResult",
             "inspect", "inspect.InspectReport",
             "inspect-entry", "inspect.EntryReport",
+            "inspect-partitions", "inspect.PartitionsReport",
             "simulate", "simulate.Comparison");
 
     private final SortedSet<String> names = new TreeSet<>();

@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The files are from release 89fa5b84. If a test fails, change the code. */
+/**
+ * The names and settings are those of release 1.7.0, without the deprecated ones. Remove one only if the changelog lists that
+ * break. The stored audits are from release 89fa5b84, and stay.
+ */
 class ReleasedInterfaceTest {
 
     private static final Path RELEASED = Path.of("src/test/resources/released");
