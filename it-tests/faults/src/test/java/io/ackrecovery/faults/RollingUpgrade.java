@@ -57,14 +57,13 @@ final class RollingUpgrade {
             for (StoredState state : stored) {
                 state.check();
             }
-            // Releases before 1.0.0 lack the route.
             HttpResponse<String> version = cluster.api(broker, "version");
             assertThat(plugin.jar().toString())
                     .endsWith("-"
                             + new ObjectMapper()
                                     .readTree(version.body())
                                     .path("version")
-                                    .asText("0.1.0-SNAPSHOT") + ".jar");
+                                    .asText() + ".jar");
             say("%s runs %s, and what was stored holds.", broker, plugin.jar().getFileName());
         }
     }

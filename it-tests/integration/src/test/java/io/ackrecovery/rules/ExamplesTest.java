@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.regex.Pattern;
@@ -35,6 +36,9 @@ class ExamplesTest {
     private static final Pattern BLOCK = Pattern.compile("(?s)```java\n(.*?)```");
     private static final Pattern EXCERPT =
             Pattern.compile("(?s)From \\[[^]]*]\\((?:\\.\\./)*(examples/[^)]*)\\):\n\n```\\w+\n(.*?)```");
+    private static final Pattern API_ROW = Pattern.compile("(?m)^\\| `([a-z.]+)` \\|(.*)");
+    private static final Pattern TYPE = Pattern.compile("`(\\w+)`");
+    private static final Pattern IMPORT = Pattern.compile("(?m)^import (?:static )?(io\\.ackrecovery[a-z.]+\\w+)");
 
     @TempDir
     private Path folder;
@@ -60,6 +64,31 @@ class ExamplesTest {
                                 Project.read(excerpt.group(1)).lines().map(String::strip))
                         .containsSequence(
                                 excerpt.group(2).lines().map(String::strip).toList()));
+    }
+
+    @Test
+    void theListedApiExistsAndIsAllThatTheExamplesImport() throws IOException {
+        List<String> api = API_ROW.matcher(Project.read("docs/embedding.md"))
+                .results()
+                .flatMap(row -> TYPE.matcher(row.group(2))
+                        .results()
+                        .map(type -> "io.ackrecovery." + row.group(1) + "." + type.group(1)))
+                .toList();
+        String programs;
+        try (Stream<Path> files = Files.walk(Project.ROOT.resolve("examples"))) {
+            programs = files.map(Path::toString)
+                    .filter(file -> file.endsWith(".java"))
+                    .map(Project::read)
+                    .collect(joining("\n", Project.libraryManual(), ""));
+        }
+
+        assertThat(api)
+                .allSatisfy(
+                        type -> assertThat(Class.forName(type, false, getClass().getClassLoader()))
+                                .isPublic());
+        assertThat(IMPORT.matcher(programs).results().map(found -> found.group(1)))
+                .hasSizeGreaterThan(40)
+                .isSubsetOf(api);
     }
 
     /** The tests with brokers follow the manual. */
