@@ -20,7 +20,7 @@ import org.apache.bookkeeper.proto.BookieProtocol;
 import org.apache.bookkeeper.proto.BookkeeperInternalCallbacks.ReadEntryCallback;
 
 /** Sends requests to individual bookies. A ledger handle would accept the response of any bookie with the entry. */
-final class Bookies {
+public final class Bookies {
 
     private static final int MAX_PARALLEL = 16;
 
@@ -83,7 +83,7 @@ final class Bookies {
     /**
      * Reads header, digest and payload from one bookie. Fails with a {@link BKException}. Does not fence the ledger.
      */
-    static CompletableFuture<byte[]> read(BookKeeper client, BookieId bookie, LogPosition entry) {
+    public static CompletableFuture<byte[]> read(BookKeeper client, BookieId bookie, LogPosition entry) {
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
         ReadEntryCallback callback = (code, ledgerId, entryId, buffer, context) -> {
             try {

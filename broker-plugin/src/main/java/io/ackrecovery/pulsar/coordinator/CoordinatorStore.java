@@ -21,7 +21,6 @@ import io.ackrecovery.pulsar.logs.StoredKeptIds;
 import io.ackrecovery.pulsar.runtime.BrokerSupervisions;
 import io.ackrecovery.store.CoordinatorTransactions;
 import io.ackrecovery.store.CoordinatorTransactions.Unfinished;
-import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.internal.KeptIds;
 import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.store.record.CoordinatorRecord;
@@ -355,7 +354,7 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
         Set<TxnId> lost = new TreeSet<>(forgotten.lastRead());
         unfinished.forEach(known -> lost.remove(known.records().get(0).txnId()));
         TransactionCounter counter = new TransactionCounter(ids.last());
-        lost.removeIf(foreign -> counter.whyAbsent(foreign.leastBits()) == Fact.NEVER_ASSIGNED);
+        lost.removeIf(foreign -> !counter.hasAssigned(foreign.leastBits()));
         tracker.ignore = true;
         // The store deletes this position when the transaction ends.
         lost.forEach(transaction ->

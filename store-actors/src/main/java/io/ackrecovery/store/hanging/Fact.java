@@ -1,5 +1,6 @@
 package io.ackrecovery.store.hanging;
 
+import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.store.record.CoordinatorRecord.Status;
 import java.util.Collection;
 import java.util.List;
@@ -87,6 +88,14 @@ public enum Fact {
         return Decision.of(status)
                 .map(decision -> decision == Decision.COMMIT ? COMMITTING : ABORTING)
                 .orElse(inDoubt ? IN_DOUBT : hasTimedOut ? TIMED_OUT : RUNNING);
+    }
+
+    /** What it means that a coordinator with this counter does not have the number. */
+    public static Fact ofAbsent(long number, TransactionCounter counter) {
+        if (!counter.hasAssigned(number)) {
+            return NEVER_ASSIGNED;
+        }
+        return counter.hasSkippedSince(number) ? ERASED : FORGOTTEN;
     }
 
     public static Fact ofOperator(Decision stored) {

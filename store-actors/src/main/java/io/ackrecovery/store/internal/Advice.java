@@ -4,6 +4,7 @@ import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogNaming;
 import io.ackrecovery.store.hanging.AdminCommands;
 import io.ackrecovery.store.internal.BookieAdvice.Disks;
+import io.ackrecovery.store.preview.GapPreviews;
 import io.ackrecovery.store.record.TxnId;
 import java.util.ArrayList;
 import java.util.List;
@@ -228,9 +229,7 @@ public record Advice(List<Step> steps) {
         List<String> warnings = new ArrayList<>();
         warnings.add(
                 switch (kind) {
-                    case PENDING_ACKS ->
-                        "The topic's messages are not in this log. Those that the skipped entries acknowledged can be"
-                                + " processed twice, and others can stay pending.";
+                    case PENDING_ACKS -> GapPreviews.EFFECT_ON_MESSAGES;
                     case TRANSACTION_BUFFER ->
                         "After a skip, the messages in the gap are lost. A transaction whose end was among them is in doubt, and you must end it.";
                     case COORDINATOR -> "The coordinator can lose the outcome of transactions, or forget them.";

@@ -15,6 +15,7 @@ import static io.ackrecovery.store.hanging.Fact.TERMINATED;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.Ruling;
+import io.ackrecovery.store.preview.GapPreviews;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -31,9 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public enum Caution {
     SKIP_ONLY_IF_GONE(
-            step -> step instanceof Skip skip && skip.mayReturn(),
-            "Skip it only if its storage is gone for good",
-            "The ledger is unavailable, not known to be lost: if its storage comes back, the recovery continues."),
+            step -> step instanceof Skip skip && skip.mayReturn(), GapPreviews.ONLY_IF_GONE, GapPreviews.MAY_RETURN),
 
     ASK_OTHER_CLUSTER(
             onEnd(end -> end.facts().isForeign()),

@@ -1,6 +1,5 @@
 package io.ackrecovery.store.internal;
 
-import io.ackrecovery.store.hanging.Fact;
 import java.util.Optional;
 
 /**
@@ -24,18 +23,20 @@ public record TransactionCounter(long last) {
     private static final long LAST_JUMP = 9_998;
 
     /**
-     * What it means that the coordinator does not have this number. A number that a jump has passed counts as forgotten
-     * once the lower digits have reached it, which only makes the rule stricter.
+     * Whether the coordinator has assigned this number. A number that a jump has passed counts as assigned once the
+     * lower digits have reached it, which only makes the rule for ending a transaction stricter.
      */
-    public Fact whyAbsent(long number) {
-        if (!hasPassed(number)) {
-            return Fact.NEVER_ASSIGNED;
-        }
-        long assignedSince = Math.floorMod(last - number + JUMP / 2, JUMP) - JUMP / 2;
-        if (assignedSince < 0) {
-            return Fact.NEVER_ASSIGNED;
-        }
-        return assignedSince < NUMBERS_OF_A_GAP / 2 ? Fact.FORGOTTEN : Fact.ERASED;
+    public boolean hasAssigned(long number) {
+        return hasPassed(number) && assignedSince(number) >= 0;
+    }
+
+    /** Whether the coordinator has assigned this number, and has skipped lost records since. */
+    public boolean hasSkippedSince(long number) {
+        return hasPassed(number) && assignedSince(number) >= NUMBERS_OF_A_GAP / 2;
+    }
+
+    private long assignedSince(long number) {
+        return Math.floorMod(last - number + JUMP / 2, JUMP) - JUMP / 2;
     }
 
     /** Whether no future transaction gets this number. */

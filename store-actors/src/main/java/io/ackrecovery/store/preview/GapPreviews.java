@@ -1,10 +1,7 @@
 package io.ackrecovery.store.preview;
 
 import io.ackrecovery.log.LogGap;
-import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.PendingAckLogs;
-import io.ackrecovery.store.internal.Advice;
-import io.ackrecovery.store.internal.CleanUp;
 import io.ackrecovery.store.internal.Plural;
 import io.ackrecovery.store.record.OpenTransaction;
 import io.ackrecovery.store.replay.LogReplay;
@@ -26,6 +23,14 @@ import java.util.stream.Stream;
 
 /** Previews what a skip would lose, by reading the rest of the log. Limits the number of concurrent previews. Thread-safe. */
 public final class GapPreviews implements LossPreviews {
+
+    public static final String EFFECT_ON_MESSAGES =
+            "The topic's messages are not in this log. Those that the skipped entries acknowledged can be"
+                    + " processed twice, and others can stay pending.";
+
+    public static final String ONLY_IF_GONE = "Skip it only if its storage is gone for good";
+    public static final String MAY_RETURN =
+            "The ledger is unavailable, not known to be lost: if its storage comes back, the recovery continues.";
 
     private static final String EFFECT_ON_OPEN_TRANSACTIONS =
             "If a transaction is still open, the messages that it acknowledged in the gap are delivered again, although it can still commit.";
@@ -113,7 +118,10 @@ public final class GapPreviews implements LossPreviews {
     }
 
     private List<String> notes(LogGap gap, boolean mayHeal) {
-        List<String> notes = new ArrayList<>(Advice.beforeSkip(LogKind.PENDING_ACKS, mayHeal, CleanUp.UNKNOWN));
+        List<String> notes = new ArrayList<>(List.of(EFFECT_ON_MESSAGES));
+        if (mayHeal) {
+            notes.add("Caution: " + ONLY_IF_GONE + ". " + MAY_RETURN);
+        }
         notes.addAll(List.of(LossPreview.UNKNOWN_TRANSACTIONS, EFFECT_ON_OPEN_TRANSACTIONS));
         if (gap.entries() == LogGap.UNKNOWN) {
             notes.add("The number of lost entries is unknown: the ledger was never closed.");

@@ -2,7 +2,6 @@ package io.ackrecovery.store.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ackrecovery.store.hanging.Fact;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,12 +24,12 @@ class TransactionCounterTest {
     void aJumpIsNotTakenForASkip() {
         TransactionCounter counter = jump(500, 1_000_000, 7);
 
-        assertThat(counter.whyAbsent(0)).isEqualTo(Fact.FORGOTTEN);
-        assertThat(counter.whyAbsent(500)).isEqualTo(Fact.FORGOTTEN);
-        assertThat(counter.whyAbsent(counter.last())).isEqualTo(Fact.FORGOTTEN);
-        assertThat(counter.whyAbsent(501)).isEqualTo(Fact.NEVER_ASSIGNED);
-        assertThat(counter.whyAbsent(1_000_003)).isEqualTo(Fact.NEVER_ASSIGNED);
-        assertThat(counter.whyAbsent(counter.last() + 1)).isEqualTo(Fact.NEVER_ASSIGNED);
+        assertAssignedWithoutASkip(counter, 0);
+        assertAssignedWithoutASkip(counter, 500);
+        assertAssignedWithoutASkip(counter, counter.last());
+        assertThat(counter.hasAssigned(501)).isFalse();
+        assertThat(counter.hasAssigned(1_000_003)).isFalse();
+        assertThat(counter.hasAssigned(counter.last() + 1)).isFalse();
     }
 
     @Test
@@ -39,14 +38,14 @@ class TransactionCounterTest {
         TransactionCounter jumpedFirst =
                 new TransactionCounter(jump(500, 900, 0).last() + SKIP);
 
-        assertThat(skippedFirst.whyAbsent(400)).isEqualTo(Fact.ERASED);
-        assertThat(skippedFirst.whyAbsent(400 + SKIP)).isEqualTo(Fact.FORGOTTEN);
-        assertThat(jumpedFirst.whyAbsent(400)).isEqualTo(Fact.ERASED);
+        assertThat(skippedFirst.hasSkippedSince(400)).isTrue();
+        assertAssignedWithoutASkip(skippedFirst, 400 + SKIP);
+        assertThat(jumpedFirst.hasSkippedSince(400)).isTrue();
     }
 
     @Test
-    void anAssignedNumberStaysForgottenWhenTheLowerDigitsOverflow() {
-        assertThat(new TransactionCounter(FAR + 3).whyAbsent(FAR - 3)).isEqualTo(Fact.FORGOTTEN);
+    void anAssignedNumberStaysAssignedWhenTheLowerDigitsOverflow() {
+        assertAssignedWithoutASkip(new TransactionCounter(FAR + 3), FAR - 3);
     }
 
     @Test
@@ -61,6 +60,11 @@ class TransactionCounterTest {
         assertThat(new TransactionCounter(5).beyond(999_999_999_999_999_999L, 0))
                 .isEmpty();
         assertThat(new TransactionCounter(-1).beyond(Long.MAX_VALUE, 0)).isEmpty();
+    }
+
+    private static void assertAssignedWithoutASkip(TransactionCounter counter, long number) {
+        assertThat(counter.hasAssigned(number)).isTrue();
+        assertThat(counter.hasSkippedSince(number)).isFalse();
     }
 
     private static TransactionCounter jump(long last, long number, long arbitrary) {

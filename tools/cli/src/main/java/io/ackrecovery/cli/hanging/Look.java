@@ -91,7 +91,7 @@ final class Look {
             return Finding.Absence.NEVER_ASSIGNED;
         }
         TransactionCounter counter = counters.get(id.mostBits());
-        return switch (counter == null ? Fact.FORGOTTEN : counter.whyAbsent(id.leastBits())) {
+        return switch (counter == null ? Fact.FORGOTTEN : Fact.ofAbsent(id.leastBits(), counter)) {
             case NEVER_ASSIGNED -> Finding.Absence.NEVER_ASSIGNED;
             case ERASED ->
                 kept.getOrDefault(id.mostBits(), KeptIds.NONE).contains(id.leastBits())

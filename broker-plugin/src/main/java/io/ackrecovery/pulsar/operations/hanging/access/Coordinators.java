@@ -83,7 +83,7 @@ public record Coordinators(PulsarService broker, PulsarCalls calls, CoordinatorL
             return new CoordinatorAnswer.NotKnown("the coordinator is not ready");
         }
         TransactionCounter counter = new TransactionCounter(stats.leastSigBits);
-        return new CoordinatorAnswer.Forgotten(counter.whyAbsent(transaction.getLeastSigBits()), counter);
+        return new CoordinatorAnswer.Forgotten(Fact.ofAbsent(transaction.getLeastSigBits(), counter), counter);
     }
 
     /** Clients can send any id, and a broker would create a log for a coordinator that does not exist. */

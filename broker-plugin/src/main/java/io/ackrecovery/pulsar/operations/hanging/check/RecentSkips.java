@@ -2,7 +2,6 @@ package io.ackrecovery.pulsar.operations.hanging.check;
 
 import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
 import io.ackrecovery.pulsar.runtime.HangingSettings;
-import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.internal.TransactionCounter;
 import java.time.InstantSource;
 import java.util.Collection;
@@ -26,6 +25,6 @@ public record RecentSkips(InstantSource clock, LongSupplier skippedAt) {
         return skippedAt.getAsLong() >= now - recent
                 || coordinators.stream()
                         .anyMatch(each -> each.millisSinceLoad(now) <= recent
-                                && new TransactionCounter(each.stats().leastSigBits).whyAbsent(0) == Fact.ERASED);
+                                && new TransactionCounter(each.stats().leastSigBits).hasSkippedSince(0));
     }
 }

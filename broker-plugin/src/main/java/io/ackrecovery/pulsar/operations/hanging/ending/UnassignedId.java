@@ -7,7 +7,6 @@ import io.ackrecovery.log.internal.writes.LogProperties;
 import io.ackrecovery.pulsar.logs.StoredKeptIds;
 import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
 import io.ackrecovery.pulsar.operations.hanging.access.PulsarCalls;
-import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.internal.KeptIds;
 import io.ackrecovery.store.internal.TransactionCounter;
 import java.util.Map;
@@ -58,7 +57,7 @@ record UnassignedId(Coordinators coordinators, TxnID id) {
 
     private CompletableFuture<Void> jump(MLTransactionMetadataStore store, long now) {
         TransactionCounter counter = new TransactionCounter(store.getCoordinatorStats().leastSigBits);
-        if (counter.whyAbsent(number()) != Fact.NEVER_ASSIGNED) {
+        if (counter.hasAssigned(number())) {
             throw assignedMeanwhile();
         }
         if (counter.hasPassed(number())) {
@@ -81,7 +80,7 @@ record UnassignedId(Coordinators coordinators, TxnID id) {
     /** Clients may have begun transactions, and another command may have moved the counter, since the length was chosen. */
     private CompletableFuture<Void> moveBy(MLTransactionMetadataStore store, long length) {
         long last = store.getCoordinatorStats().leastSigBits;
-        if (new TransactionCounter(last).whyAbsent(number()) != Fact.NEVER_ASSIGNED) {
+        if (new TransactionCounter(last).hasAssigned(number())) {
             throw assignedMeanwhile();
         }
         // Not atomic, but a client that begins meanwhile gets a number below the new counter.

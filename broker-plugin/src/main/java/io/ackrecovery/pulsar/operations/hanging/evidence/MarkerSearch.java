@@ -123,7 +123,7 @@ record MarkerSearch(
     private boolean isAlsoUnassigned(TxnId other) {
         return other.mostBits() == transaction.getMostSigBits()
                 && counter.isPresent()
-                && counter.get().whyAbsent(other.leastBits()) == Fact.NEVER_ASSIGNED;
+                && !counter.get().hasAssigned(other.leastBits());
     }
 
     /**
@@ -138,8 +138,7 @@ record MarkerSearch(
         return coordinator
                 .apply(transaction)
                 .thenApply(answer -> answer instanceof CoordinatorAnswer.Forgotten now
-                        ? committed.stream()
-                                .anyMatch(id -> now.counter().whyAbsent(id.leastBits()) == Fact.NEVER_ASSIGNED)
+                        ? committed.stream().anyMatch(id -> !now.counter().hasAssigned(id.leastBits()))
                         : answer instanceof CoordinatorAnswer.NotKnown);
     }
 
