@@ -26,6 +26,7 @@
     <module>broker-plugin</module>
     <module>tools/admin</module>
     <module>tools/cli</module>
+    <module>tools/operations</module>
     <module>tools/pulsar-admin</module>
     <module>tools/simulation</module>
     <module>distribution</module>
@@ -156,6 +157,11 @@
       <dependency>
         <groupId>io.ackrecovery</groupId>
         <artifactId>ack-recovery-store-actors</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ackrecovery</groupId>
+        <artifactId>ack-recovery-operations</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -40,7 +40,17 @@
       <artifactId>slf4j-api</artifactId>
       <scope>provided</scope>
     </dependency>
-    <!-- The broker provides what these two need of Pulsar, BookKeeper and their libraries. -->
+    <!-- The broker provides what these three need of Pulsar, BookKeeper and their libraries. -->
+    <dependency>
+      <groupId>io.ackrecovery</groupId>
+      <artifactId>ack-recovery-operations</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>io.ackrecovery</groupId>
       <artifactId>ack-recovery-store-actors</artifactId>

@@ -55,6 +55,10 @@
     </dependency>
     <dependency>
       <groupId>io.ackrecovery</groupId>
+      <artifactId>ack-recovery-operations</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ackrecovery</groupId>
       <artifactId>ack-recovery-simulation</artifactId>
     </dependency>
     <dependency>

@@ -40,6 +40,18 @@
     <dependency>
       <!-- Has the table of advice, whose commands must parse. -->
       <groupId>io.ackrecovery</groupId>
+      <artifactId>ack-recovery-operations</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <!-- Has the decisions in that table. -->
+      <groupId>io.ackrecovery</groupId>
       <artifactId>ack-recovery-store-actors</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

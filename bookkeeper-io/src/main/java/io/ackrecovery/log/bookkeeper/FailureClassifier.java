@@ -105,7 +105,7 @@ public final class FailureClassifier {
         return describe(failure) + (failure.getCause() == null ? "" : ": " + describe(failure.getCause()));
     }
 
-    static Throwable unwrap(Throwable failure) {
+    public static Throwable unwrap(Throwable failure) {
         Throwable cause = failure;
         while ((cause instanceof CompletionException || cause instanceof ExecutionException)
                 && cause.getCause() != null) {

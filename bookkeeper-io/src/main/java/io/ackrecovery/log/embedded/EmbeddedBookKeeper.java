@@ -97,7 +97,7 @@ public final class EmbeddedBookKeeper implements AutoCloseable {
         }
 
         /** Changes the configuration of each bookie. */
-        Builder bookieSettings(Consumer<ServerConfiguration> change) {
+        public Builder bookieSettings(Consumer<ServerConfiguration> change) {
             bookieSettings = change;
             return this;
         }

@@ -3,7 +3,7 @@ package io.ackrecovery.pulsar.buffer;
 import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.logs.LeftoverEnd;
 import io.ackrecovery.pulsar.logs.OpenTransactions;
-import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.internal.Decision;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;

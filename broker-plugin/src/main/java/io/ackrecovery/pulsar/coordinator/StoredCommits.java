@@ -6,7 +6,7 @@ import io.ackrecovery.log.bookkeeper.FailureContext;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.logs.StoredDecisions;
 import io.ackrecovery.store.CoordinatorTransactions;
-import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.internal.Decision;
 import io.ackrecovery.store.record.TxnId;
 import java.util.List;
 import java.util.Set;

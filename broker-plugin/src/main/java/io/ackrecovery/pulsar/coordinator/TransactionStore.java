@@ -4,7 +4,7 @@ import io.ackrecovery.pulsar.guard.GivenUpEnd;
 import io.ackrecovery.pulsar.logs.StoredDecisions;
 import io.ackrecovery.pulsar.logs.TransactionAges;
 import io.ackrecovery.pulsar.logs.TxnIds;
-import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.internal.Decision;
 import io.ackrecovery.supervisor.policy.Ticker;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.ackrecovery.pulsar.logs;
 
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.internal.Decision;
 import io.ackrecovery.supervisor.policy.Backoff;
 import java.time.Duration;
 import java.util.Optional;

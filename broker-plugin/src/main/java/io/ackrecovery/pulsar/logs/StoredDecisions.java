@@ -2,7 +2,7 @@ package io.ackrecovery.pulsar.logs;
 
 import com.google.common.primitives.Longs;
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.internal.Decision;
 import io.ackrecovery.store.record.TxnId;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.ackrecovery.pulsar.logs;
 
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.operations.advice.Advice;
 import io.ackrecovery.store.internal.CleanUp;
 import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.supervisor.status.Gap;

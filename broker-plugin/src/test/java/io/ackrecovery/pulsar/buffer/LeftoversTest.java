@@ -11,7 +11,7 @@ import static org.mockito.Mockito.doReturn;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
-import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.internal.Decision;
 import io.ackrecovery.store.internal.KeptIds;
 import io.ackrecovery.store.record.TxnId;
 import java.io.IOException;

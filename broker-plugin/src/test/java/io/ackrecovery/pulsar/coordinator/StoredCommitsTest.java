@@ -12,7 +12,7 @@ import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.pulsar.logs.StoredDecisions;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.store.CoordinatorTransactions;
-import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.internal.Decision;
 import io.ackrecovery.store.record.TxnId;
 import java.util.List;
 import java.util.Map;

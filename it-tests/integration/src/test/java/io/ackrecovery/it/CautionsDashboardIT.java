@@ -14,9 +14,9 @@ import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RecoveryResource;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.log.LogKind;
-import io.ackrecovery.store.hanging.Fact;
-import io.ackrecovery.store.hanging.Ruling;
-import io.ackrecovery.store.internal.Caution;
+import io.ackrecovery.operations.advice.Caution;
+import io.ackrecovery.operations.hanging.Fact;
+import io.ackrecovery.operations.hanging.Ruling;
 import io.ackrecovery.store.record.TxnId;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 class CautionsDashboardIT {
 
-    private static final String TABLES = "../../store-actors/src/test/resources/cautions/";
+    private static final String TABLES = "../../tools/operations/src/test/resources/cautions/";
     private static final String NAMESPACE = "persistent://public/default/";
     private static final Duration HOUR = Duration.ofHours(1);
 

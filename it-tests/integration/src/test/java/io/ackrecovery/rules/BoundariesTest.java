@@ -67,6 +67,7 @@ class BoundariesTest {
     private static final String ADMIN = "io.ackrecovery.admin..";
     private static final String PLUGIN = "io.ackrecovery.pulsar..";
     private static final String OPERATIONS = "io.ackrecovery.pulsar.operations..";
+    private static final String SHARED_BY_TOOLS = "io.ackrecovery.operations..";
     private static final String CLI = "io.ackrecovery.cli..";
 
     /** Starts and stops bookies for demos and tests. It blocks, and no actor uses it. */
@@ -198,7 +199,7 @@ class BoundariesTest {
     @ArchTest
     static final ArchRule actorsAndCallbacksDoNotBlock = noClasses()
             .that()
-            .resideInAnyPackage(SUPERVISOR, LOG, STORE, SIMULATION, ADMIN, PLUGIN)
+            .resideInAnyPackage(SUPERVISOR, LOG, STORE, SHARED_BY_TOOLS, SIMULATION, ADMIN, PLUGIN)
             .and()
             .haveNameNotMatching(EMBEDDED)
             .and()
@@ -225,7 +226,7 @@ class BoundariesTest {
     @ArchTest
     static final ArchRule timeAndRandomnessAreParameters = noClasses()
             .that()
-            .resideInAnyPackage(SUPERVISOR, LOG, STORE, SIMULATION, ADMIN, PLUGIN)
+            .resideInAnyPackage(SUPERVISOR, LOG, STORE, SHARED_BY_TOOLS, SIMULATION, ADMIN, PLUGIN)
             .and()
             .haveNameNotMatching(EMBEDDED)
             .and()

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogKind;
+import io.ackrecovery.operations.advice.Advice;
+import io.ackrecovery.operations.advice.Problem;
 import io.ackrecovery.store.PendingAckFailurePolicy;
-import io.ackrecovery.store.internal.Advice;
-import io.ackrecovery.store.internal.Problem;
 import io.ackrecovery.store.replay.ReplayTargetBusy;
 import io.ackrecovery.store.replay.ReplayTargetFailed;
 import io.ackrecovery.supervisor.policy.FailurePolicy;

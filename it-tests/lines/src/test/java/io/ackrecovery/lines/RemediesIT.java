@@ -64,7 +64,7 @@ class RemediesIT {
 
     /** The name of a row ends with that of its step, in lower case. */
     private static void assertStepsHaveRows(FaultScene scene) throws Exception {
-        Class<?> advice = scene.broker().pluginLoader().loadClass("io.ackrecovery.store.internal.NewLedgerAdvice");
+        Class<?> advice = scene.broker().pluginLoader().loadClass("io.ackrecovery.operations.advice.NewLedgerAdvice");
         Stream<String> steps = Stream.of(advice.getFields())
                 .filter(field -> field.getType().getSimpleName().equals("Step"))
                 .map(field -> field.getName().toLowerCase(Locale.ROOT).replace('_', ' '));

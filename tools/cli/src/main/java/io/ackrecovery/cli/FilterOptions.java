@@ -1,6 +1,6 @@
 package io.ackrecovery.cli;
 
-import io.ackrecovery.log.survey.LogFilter;
+import io.ackrecovery.operations.survey.LogFilter;
 import picocli.CommandLine.Option;
 
 /** Options that select logs by tenant, namespace and topic. */

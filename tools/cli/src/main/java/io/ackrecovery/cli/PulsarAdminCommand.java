@@ -1,9 +1,9 @@
 package io.ackrecovery.cli;
 
-import io.ackrecovery.store.hanging.AdminCommands;
-import io.ackrecovery.store.internal.Advice;
-import io.ackrecovery.store.internal.OfflineAdvice;
-import io.ackrecovery.store.internal.SnapshotAdvice;
+import io.ackrecovery.operations.advice.AdminCommands;
+import io.ackrecovery.operations.advice.Advice;
+import io.ackrecovery.operations.advice.OfflineAdvice;
+import io.ackrecovery.operations.advice.SnapshotAdvice;
 import io.ackrecovery.store.record.TxnId;
 import java.util.Optional;
 

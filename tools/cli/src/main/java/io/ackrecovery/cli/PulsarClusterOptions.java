@@ -1,8 +1,8 @@
 package io.ackrecovery.cli;
 
 import io.ackrecovery.cli.internal.TopicEntries;
-import io.ackrecovery.log.survey.ClusterAddress;
-import io.ackrecovery.log.survey.ReadOnlyCluster;
+import io.ackrecovery.operations.survey.ClusterAddress;
+import io.ackrecovery.operations.survey.ReadOnlyCluster;
 import io.ackrecovery.supervisor.internal.DurationText;
 import java.nio.file.Path;
 import java.time.Duration;

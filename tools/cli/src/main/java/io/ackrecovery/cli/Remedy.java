@@ -2,8 +2,8 @@ package io.ackrecovery.cli;
 
 import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogKind;
-import io.ackrecovery.store.internal.Advice;
-import io.ackrecovery.store.internal.OfflineAdvice;
+import io.ackrecovery.operations.advice.Advice;
+import io.ackrecovery.operations.advice.OfflineAdvice;
 
 /**
  * The advice for a failure as one text, without commands.

@@ -3,7 +3,7 @@ package io.ackrecovery.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ackrecovery.log.survey.ClusterAddress;
+import io.ackrecovery.operations.survey.ClusterAddress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

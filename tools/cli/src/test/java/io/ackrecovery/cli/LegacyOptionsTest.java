@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.ackrecovery.log.survey.ClusterAddress;
+import io.ackrecovery.operations.survey.ClusterAddress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

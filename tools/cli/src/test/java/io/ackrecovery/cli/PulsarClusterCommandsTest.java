@@ -10,7 +10,7 @@ import io.ackrecovery.log.LogNaming;
 import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.log.bookkeeper.ManagedLedgerLogs;
 import io.ackrecovery.log.embedded.EmbeddedBookKeeper;
-import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.operations.advice.Advice;
 import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.PendingAckRecord;
 import io.ackrecovery.store.record.PendingAckRecordFormat;

@@ -3,9 +3,9 @@ package io.ackrecovery.pulsaradmin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.log.LogKind;
-import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.operations.advice.Advice;
+import io.ackrecovery.operations.advice.Problem;
 import io.ackrecovery.store.internal.CleanUp;
-import io.ackrecovery.store.internal.Problem;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;

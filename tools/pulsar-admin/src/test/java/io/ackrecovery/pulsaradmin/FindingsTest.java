@@ -8,13 +8,13 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ackrecovery.log.LogKind;
-import io.ackrecovery.store.hanging.Decision;
-import io.ackrecovery.store.hanging.Fact;
-import io.ackrecovery.store.hanging.Ruling;
-import io.ackrecovery.store.internal.Advice;
-import io.ackrecovery.store.internal.Caution;
+import io.ackrecovery.operations.advice.Advice;
+import io.ackrecovery.operations.advice.Caution;
+import io.ackrecovery.operations.advice.EndAdvice;
+import io.ackrecovery.operations.hanging.Fact;
+import io.ackrecovery.operations.hanging.Ruling;
 import io.ackrecovery.store.internal.CleanUp;
-import io.ackrecovery.store.internal.EndAdvice;
+import io.ackrecovery.store.internal.Decision;
 import io.ackrecovery.store.record.TxnId;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -42,7 +42,7 @@ class FindingsTest {
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String TOPIC = "persistent://shop/live/orders";
-    private static final String TABLES = "../../store-actors/src/test/resources/cautions/";
+    private static final String TABLES = "../../tools/operations/src/test/resources/cautions/";
     private static final String FOREIGN = "never_assigned messages_open";
 
     @AutoClose

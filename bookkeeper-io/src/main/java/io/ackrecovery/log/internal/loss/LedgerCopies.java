@@ -22,8 +22,8 @@ import org.apache.pulsar.metadata.api.Stat;
  */
 public record LedgerCopies(BookKeeper client, MetadataStore store, LedgerMetadata ledger) implements Copies {
 
-    static final String ROOT = "/ledgers";
-    static final String COOKIES = ROOT + "/cookies/";
+    public static final String ROOT = "/ledgers";
+    public static final String COOKIES = ROOT + "/cookies/";
 
     /** Repeats a failed read in the protocol of the client: in protocol 3, an unreadable last entry fails each read. */
     @Override

@@ -1,7 +1,7 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
 import io.ackrecovery.log.internal.loss.RegisteredBookies;
-import io.ackrecovery.store.internal.NewLedgerAdvice;
+import io.ackrecovery.operations.advice.NewLedgerAdvice;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.bookkeeper.client.BKException;

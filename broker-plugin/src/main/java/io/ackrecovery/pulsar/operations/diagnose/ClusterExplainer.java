@@ -4,8 +4,8 @@ import static io.ackrecovery.pulsar.operations.diagnose.Draft.count;
 
 import io.ackrecovery.admin.diagnose.Diagnosis;
 import io.ackrecovery.admin.internal.ClusterDiagnosis;
-import io.ackrecovery.store.internal.Advice;
-import io.ackrecovery.store.internal.BookieAdvice;
+import io.ackrecovery.operations.advice.Advice;
+import io.ackrecovery.operations.advice.BookieAdvice;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

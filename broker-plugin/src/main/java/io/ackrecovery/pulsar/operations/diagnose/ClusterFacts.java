@@ -2,8 +2,8 @@ package io.ackrecovery.pulsar.operations.diagnose;
 
 import io.ackrecovery.admin.brokers.Gathered;
 import io.ackrecovery.admin.recoveries.Json;
-import io.ackrecovery.log.internal.loss.CopyFacts;
-import io.ackrecovery.log.internal.loss.EmptiedBookies;
+import io.ackrecovery.operations.bookies.CopyFacts;
+import io.ackrecovery.operations.bookies.EmptiedBookies;
 import io.ackrecovery.store.internal.CleanUp;
 import java.util.ArrayList;
 import java.util.HashSet;

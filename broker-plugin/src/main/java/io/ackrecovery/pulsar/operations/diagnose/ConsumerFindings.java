@@ -1,7 +1,7 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
+import io.ackrecovery.operations.advice.TopicAdvice;
 import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.Subscription;
-import io.ackrecovery.store.internal.TopicAdvice;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,12 +1,12 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
-import io.ackrecovery.log.internal.loss.CopyFacts;
-import io.ackrecovery.store.internal.Advice;
-import io.ackrecovery.store.internal.BookieAdvice;
-import io.ackrecovery.store.internal.BookieAdvice.Disks;
-import io.ackrecovery.store.internal.CursorAdvice;
-import io.ackrecovery.store.internal.CursorAdvice.Role;
-import io.ackrecovery.store.internal.TopicAdvice;
+import io.ackrecovery.operations.advice.Advice;
+import io.ackrecovery.operations.advice.BookieAdvice;
+import io.ackrecovery.operations.advice.BookieAdvice.Disks;
+import io.ackrecovery.operations.advice.CursorAdvice;
+import io.ackrecovery.operations.advice.CursorAdvice.Role;
+import io.ackrecovery.operations.advice.TopicAdvice;
+import io.ackrecovery.operations.bookies.CopyFacts;
 import java.util.List;
 import java.util.Objects;
 

@@ -2,9 +2,9 @@ package io.ackrecovery.pulsar.operations.diagnose;
 
 import io.ackrecovery.admin.TermNames;
 import io.ackrecovery.admin.diagnose.Diagnosis;
-import io.ackrecovery.log.internal.loss.CopyFacts;
-import io.ackrecovery.store.internal.Advice;
-import io.ackrecovery.store.internal.BookieAdvice;
+import io.ackrecovery.operations.advice.Advice;
+import io.ackrecovery.operations.advice.BookieAdvice;
+import io.ackrecovery.operations.bookies.CopyFacts;
 import io.ackrecovery.store.internal.Plural;
 import io.ackrecovery.store.record.TxnId;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
 import io.ackrecovery.log.bookkeeper.Positions;
-import io.ackrecovery.log.internal.loss.CopyFacts;
 import io.ackrecovery.log.internal.loss.Losses;
+import io.ackrecovery.operations.bookies.CopyFacts;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,11 +1,11 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
 import io.ackrecovery.admin.diagnose.Diagnosis;
+import io.ackrecovery.operations.advice.Advice;
+import io.ackrecovery.operations.advice.BookieAdvice;
 import io.ackrecovery.pulsar.operations.diagnose.TopicDamage.Kind;
 import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.State;
 import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.Subscription;
-import io.ackrecovery.store.internal.Advice;
-import io.ackrecovery.store.internal.BookieAdvice;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

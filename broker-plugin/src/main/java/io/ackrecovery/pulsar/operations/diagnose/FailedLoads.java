@@ -3,7 +3,7 @@ package io.ackrecovery.pulsar.operations.diagnose;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.log.internal.loss.CopyFacts;
+import io.ackrecovery.operations.bookies.CopyFacts;
 import io.ackrecovery.pulsar.operations.diagnose.LoadEvents.Failed;
 import io.ackrecovery.pulsar.operations.diagnose.StorageFacts.Symptom;
 import java.time.Duration;

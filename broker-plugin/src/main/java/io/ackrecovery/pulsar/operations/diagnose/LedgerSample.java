@@ -9,7 +9,7 @@ import io.ackrecovery.log.bookkeeper.BufferSnapshots;
 import io.ackrecovery.log.bookkeeper.Positions;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.internal.Reply;
-import io.ackrecovery.log.internal.loss.SchemaLedgers;
+import io.ackrecovery.operations.bookies.SchemaLedgers;
 import io.ackrecovery.pulsar.operations.diagnose.StorageFacts.Symptom;
 import java.util.Collection;
 import java.util.Comparator;

@@ -2,13 +2,13 @@ package io.ackrecovery.pulsar.operations.diagnose;
 
 import com.google.common.collect.Range;
 import io.ackrecovery.admin.SubscriptionNames;
+import io.ackrecovery.operations.advice.CursorAdvice.Role;
 import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.logs.OpenTransactions;
 import io.ackrecovery.pulsar.logs.RefusedSubscriptions;
 import io.ackrecovery.pulsar.logs.SubscriptionName;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.Hold;
-import io.ackrecovery.store.internal.CursorAdvice.Role;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

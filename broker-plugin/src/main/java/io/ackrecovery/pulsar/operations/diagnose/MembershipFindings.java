@@ -2,9 +2,9 @@ package io.ackrecovery.pulsar.operations.diagnose;
 
 import static io.ackrecovery.pulsar.operations.diagnose.Draft.count;
 
+import io.ackrecovery.operations.advice.Advice;
+import io.ackrecovery.operations.advice.CertificateAdvice;
 import io.ackrecovery.pulsar.operations.diagnose.BrokerFacts.Certificate;
-import io.ackrecovery.store.internal.Advice;
-import io.ackrecovery.store.internal.CertificateAdvice;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

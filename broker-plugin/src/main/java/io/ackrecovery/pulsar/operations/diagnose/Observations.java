@@ -1,8 +1,8 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
-import io.ackrecovery.log.internal.loss.CopyFacts;
+import io.ackrecovery.operations.bookies.CopyFacts;
+import io.ackrecovery.operations.hanging.Fact;
 import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionLookup;
-import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.internal.CleanUp;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
-import io.ackrecovery.log.internal.loss.EmptiedBookies;
+import io.ackrecovery.operations.bookies.EmptiedBookies;
 import io.ackrecovery.supervisor.policy.Ticker;
 import java.time.Duration;
 

@@ -1,10 +1,10 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
-import io.ackrecovery.log.internal.loss.CopyFacts;
 import io.ackrecovery.log.internal.offload.TieredStorage;
+import io.ackrecovery.operations.advice.BookieAdvice.Disks;
+import io.ackrecovery.operations.advice.Problem;
+import io.ackrecovery.operations.bookies.CopyFacts;
 import io.ackrecovery.pulsar.logs.LastSteps;
-import io.ackrecovery.store.internal.BookieAdvice.Disks;
-import io.ackrecovery.store.internal.Problem;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

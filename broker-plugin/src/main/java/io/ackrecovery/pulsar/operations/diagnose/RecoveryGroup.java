@@ -1,6 +1,6 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
-import io.ackrecovery.store.internal.Problem;
+import io.ackrecovery.operations.advice.Problem;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.util.Comparator;
 import java.util.List;

@@ -4,7 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.log.internal.loss.SchemaLedgers;
+import io.ackrecovery.operations.bookies.SchemaLedgers;
 import io.ackrecovery.pulsar.operations.diagnose.TopicDamage.Kind;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
-import io.ackrecovery.log.internal.loss.CopyFacts;
+import io.ackrecovery.operations.bookies.CopyFacts;
 import org.jspecify.annotations.Nullable;
 
 /**

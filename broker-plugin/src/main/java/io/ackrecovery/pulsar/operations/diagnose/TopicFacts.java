@@ -1,8 +1,8 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
-import io.ackrecovery.log.internal.loss.CopyFacts;
-import io.ackrecovery.store.internal.CursorAdvice;
-import io.ackrecovery.store.internal.CursorAdvice.Role;
+import io.ackrecovery.operations.advice.CursorAdvice;
+import io.ackrecovery.operations.advice.CursorAdvice.Role;
+import io.ackrecovery.operations.bookies.CopyFacts;
 import io.ackrecovery.store.record.TxnId;
 import java.util.List;
 import java.util.Optional;

@@ -1,13 +1,13 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
 import io.ackrecovery.log.TopicNames;
-import io.ackrecovery.log.internal.loss.CopyFacts;
-import io.ackrecovery.store.internal.Advice;
-import io.ackrecovery.store.internal.BookieAdvice;
-import io.ackrecovery.store.internal.BookieAdvice.Disks;
-import io.ackrecovery.store.internal.NewLedgerAdvice;
-import io.ackrecovery.store.internal.Problem;
-import io.ackrecovery.store.internal.TopicAdvice;
+import io.ackrecovery.operations.advice.Advice;
+import io.ackrecovery.operations.advice.BookieAdvice;
+import io.ackrecovery.operations.advice.BookieAdvice.Disks;
+import io.ackrecovery.operations.advice.NewLedgerAdvice;
+import io.ackrecovery.operations.advice.Problem;
+import io.ackrecovery.operations.advice.TopicAdvice;
+import io.ackrecovery.operations.bookies.CopyFacts;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

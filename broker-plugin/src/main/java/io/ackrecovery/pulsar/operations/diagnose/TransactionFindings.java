@@ -1,16 +1,16 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
 import io.ackrecovery.admin.hanging.Participant;
+import io.ackrecovery.operations.advice.Advice;
+import io.ackrecovery.operations.advice.EndAdvice;
+import io.ackrecovery.operations.advice.TopicAdvice;
+import io.ackrecovery.operations.hanging.Fact;
+import io.ackrecovery.operations.hanging.Ruling;
 import io.ackrecovery.pulsar.logs.Namespaces;
 import io.ackrecovery.pulsar.operations.diagnose.Observations.Transaction;
 import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.Hold;
 import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionLookup;
-import io.ackrecovery.store.hanging.Fact;
-import io.ackrecovery.store.hanging.Ruling;
-import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.store.internal.CleanUp;
-import io.ackrecovery.store.internal.EndAdvice;
-import io.ackrecovery.store.internal.TopicAdvice;
 import io.ackrecovery.store.record.TxnId;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -4,10 +4,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.bookkeeper.Positions;
-import io.ackrecovery.log.internal.loss.CopyFacts;
+import io.ackrecovery.operations.advice.CursorAdvice.Gap;
+import io.ackrecovery.operations.advice.CursorAdvice.Role;
+import io.ackrecovery.operations.bookies.CopyFacts;
 import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.Unreadable;
-import io.ackrecovery.store.internal.CursorAdvice.Gap;
-import io.ackrecovery.store.internal.CursorAdvice.Role;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.List;
 import java.util.Optional;

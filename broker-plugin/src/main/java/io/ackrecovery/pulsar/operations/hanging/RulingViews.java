@@ -2,11 +2,11 @@ package io.ackrecovery.pulsar.operations.hanging;
 
 import io.ackrecovery.admin.hanging.RulingView;
 import io.ackrecovery.admin.internal.AdvisedRuling;
-import io.ackrecovery.store.hanging.Decision;
-import io.ackrecovery.store.hanging.Ruling;
-import io.ackrecovery.store.internal.Advice;
-import io.ackrecovery.store.internal.Caution;
-import io.ackrecovery.store.internal.EndAdvice;
+import io.ackrecovery.operations.advice.Advice;
+import io.ackrecovery.operations.advice.Caution;
+import io.ackrecovery.operations.advice.EndAdvice;
+import io.ackrecovery.operations.hanging.Ruling;
+import io.ackrecovery.store.internal.Decision;
 import java.util.List;
 
 /** Turns a {@link Ruling} into the answer of the admin API, from which pulsar-admin and the dashboard take their words. */

@@ -9,7 +9,7 @@ import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.log.internal.writes.ConditionalWrites;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
-import io.ackrecovery.log.survey.FoundLog;
+import io.ackrecovery.operations.survey.FoundLog;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.ByteBuffer;

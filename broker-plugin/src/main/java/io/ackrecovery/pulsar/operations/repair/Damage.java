@@ -6,7 +6,7 @@ import io.ackrecovery.log.LogNaming;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.log.internal.loss.Losses;
-import io.ackrecovery.log.survey.FoundLog;
+import io.ackrecovery.operations.survey.FoundLog;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

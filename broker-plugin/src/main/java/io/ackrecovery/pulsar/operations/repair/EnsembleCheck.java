@@ -2,7 +2,7 @@ package io.ackrecovery.pulsar.operations.repair;
 
 import com.google.common.collect.Streams;
 import io.ackrecovery.log.TopicNames;
-import io.ackrecovery.log.survey.FoundLog;
+import io.ackrecovery.operations.survey.FoundLog;
 import io.ackrecovery.pulsar.operations.diagnose.BookieFacts;
 import java.util.List;
 import java.util.Optional;

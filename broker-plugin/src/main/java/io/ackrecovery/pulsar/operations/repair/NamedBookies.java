@@ -4,7 +4,7 @@ import com.google.common.collect.Sets;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.internal.loss.Copy;
-import io.ackrecovery.store.internal.BookieAdvice;
+import io.ackrecovery.operations.advice.BookieAdvice;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.ackrecovery.pulsar.operations.repair;
 
-import io.ackrecovery.log.internal.loss.LedgerOwner;
+import io.ackrecovery.operations.bookies.LedgerOwner;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.ackrecovery.pulsar.operations.repair;
 
+import io.ackrecovery.operations.advice.Advice;
+import io.ackrecovery.operations.advice.Caution;
+import io.ackrecovery.operations.advice.RepairAdvice;
 import io.ackrecovery.pulsar.operations.repair.Damage.Kind;
 import io.ackrecovery.pulsar.operations.repair.Damage.Trait;
-import io.ackrecovery.store.internal.Advice;
-import io.ackrecovery.store.internal.Caution;
 import io.ackrecovery.store.internal.CleanUp;
-import io.ackrecovery.store.internal.RepairAdvice;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.ackrecovery.pulsar.operations.repair;
 
-import io.ackrecovery.log.survey.FoundLog;
+import io.ackrecovery.operations.survey.FoundLog;
 import io.ackrecovery.pulsar.operations.repair.LedgerLoss.End;
 import java.util.List;
 import java.util.Queue;

@@ -2,8 +2,8 @@ package io.ackrecovery.pulsar.operations.repair;
 
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.admin.recoveries.Request;
-import io.ackrecovery.log.survey.LogFilter;
-import io.ackrecovery.store.internal.BookieIds;
+import io.ackrecovery.operations.bookies.BookieIds;
+import io.ackrecovery.operations.survey.LogFilter;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;

@@ -5,7 +5,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.internal.loss.StoredLosses;
-import io.ackrecovery.log.survey.FoundLog;
+import io.ackrecovery.operations.survey.FoundLog;
 import io.ackrecovery.pulsar.operations.repair.Damage.Kind;
 import io.ackrecovery.pulsar.operations.repair.Damage.Trait;
 import io.ackrecovery.pulsar.operations.repair.Plan.Step;

@@ -2,10 +2,10 @@ package io.ackrecovery.pulsar.operations.repair;
 
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.internal.loss.Losses;
-import io.ackrecovery.log.internal.loss.SchemaLedgers;
 import io.ackrecovery.log.internal.loss.StoredLosses;
-import io.ackrecovery.log.survey.FoundLog;
-import io.ackrecovery.log.survey.LogFilter;
+import io.ackrecovery.operations.bookies.SchemaLedgers;
+import io.ackrecovery.operations.survey.FoundLog;
+import io.ackrecovery.operations.survey.LogFilter;
 import io.ackrecovery.pulsar.operations.repair.Damage.Kind;
 import java.util.List;
 import org.apache.pulsar.client.admin.PulsarAdmin;

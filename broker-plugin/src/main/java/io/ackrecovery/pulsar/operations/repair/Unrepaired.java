@@ -1,9 +1,9 @@
 package io.ackrecovery.pulsar.operations.repair;
 
+import io.ackrecovery.operations.advice.Advice;
+import io.ackrecovery.operations.advice.RepairAdvice;
 import io.ackrecovery.pulsar.operations.repair.Damage.Kind;
 import io.ackrecovery.pulsar.operations.repair.Damage.Trait;
-import io.ackrecovery.store.internal.Advice;
-import io.ackrecovery.store.internal.RepairAdvice;
 import java.util.Optional;
 
 /** The damage that a repair leaves unchanged and names. With any of it, the repair is not complete. */

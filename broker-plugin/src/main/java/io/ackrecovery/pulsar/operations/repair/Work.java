@@ -1,6 +1,6 @@
 package io.ackrecovery.pulsar.operations.repair;
 
-import io.ackrecovery.log.survey.FoundLog;
+import io.ackrecovery.operations.survey.FoundLog;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.policy.Ticker;
 import java.time.Duration;

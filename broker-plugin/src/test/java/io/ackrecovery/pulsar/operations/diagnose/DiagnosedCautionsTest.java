@@ -7,15 +7,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ackrecovery.admin.hanging.HangingReport;
 import io.ackrecovery.admin.recoveries.Json;
 import io.ackrecovery.log.LogKind;
+import io.ackrecovery.operations.advice.Caution;
+import io.ackrecovery.operations.advice.Problem;
+import io.ackrecovery.operations.hanging.Fact;
 import io.ackrecovery.pulsar.operations.diagnose.BrokerFacts.Sample;
 import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.Hold;
 import io.ackrecovery.pulsar.operations.hanging.access.Requests;
 import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionLookup;
 import io.ackrecovery.pulsaradmin.Printed;
-import io.ackrecovery.store.hanging.Fact;
-import io.ackrecovery.store.internal.Caution;
 import io.ackrecovery.store.internal.CleanUp;
-import io.ackrecovery.store.internal.Problem;
 import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.util.ArrayList;
@@ -34,8 +34,8 @@ import org.junit.jupiter.params.provider.CsvFileSource;
 /** The cautions that {@code diagnose} prints, for a topic and for the Pulsar cluster. */
 class DiagnosedCautionsTest {
 
-    private static final String ENDS = "../store-actors/src/test/resources/cautions/ends.csv";
-    private static final String LOSSES = "../store-actors/src/test/resources/cautions/losses.csv";
+    private static final String ENDS = "../tools/operations/src/test/resources/cautions/ends.csv";
+    private static final String LOSSES = "../tools/operations/src/test/resources/cautions/losses.csv";
     private static final TopicFacts.Subscription IDLE = new TopicFacts.Subscription(
             "billing", true, new TopicFacts.Consumers(1, 1, 0, false, 0, 0), 0, 0, "", null, false, null);
 

@@ -6,13 +6,13 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.internal.loss.Losses;
-import io.ackrecovery.log.survey.FoundLog;
+import io.ackrecovery.operations.advice.RepairAdvice;
+import io.ackrecovery.operations.survey.FoundLog;
 import io.ackrecovery.pulsar.operations.repair.Damage.Compacted;
 import io.ackrecovery.pulsar.operations.repair.Damage.Trait;
 import io.ackrecovery.pulsar.operations.repair.LedgerLoss.End;
 import io.ackrecovery.pulsaradmin.Printed;
 import io.ackrecovery.store.internal.CleanUp;
-import io.ackrecovery.store.internal.RepairAdvice;
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.List;
@@ -221,7 +221,7 @@ class PlanTest {
 
     /** The command prints the consequences both in its preview and in its result. */
     @ParameterizedTest
-    @CsvFileSource(files = "../store-actors/src/test/resources/cautions/losses.csv")
+    @CsvFileSource(files = "../tools/operations/src/test/resources/cautions/losses.csv")
     void theConsequencesHaveTheCautionsOfALoss(LogKind kind, String cautions) {
         Damage log = switch (kind) {
             case PENDING_ACKS -> SUBSCRIPTION;

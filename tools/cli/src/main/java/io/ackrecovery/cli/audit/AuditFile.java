@@ -11,7 +11,7 @@ import io.ackrecovery.cli.CommandFailed;
 import io.ackrecovery.cli.TextFile;
 import io.ackrecovery.cli.audit.LogReport.Kind;
 import io.ackrecovery.cli.hanging.HangingReport;
-import io.ackrecovery.log.internal.loss.EmptiedBookies;
+import io.ackrecovery.operations.bookies.EmptiedBookies;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 package io.ackrecovery.cli.audit;
 
 import io.ackrecovery.cli.internal.TopicEntries;
-import io.ackrecovery.log.survey.LogFilter;
+import io.ackrecovery.operations.survey.LogFilter;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;

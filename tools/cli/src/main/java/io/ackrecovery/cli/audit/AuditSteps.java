@@ -3,7 +3,7 @@ package io.ackrecovery.cli.audit;
 import io.ackrecovery.cli.Colors;
 import io.ackrecovery.cli.audit.LogReport.Kind;
 import io.ackrecovery.cli.internal.ReportText;
-import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.operations.advice.Advice;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;

@@ -1,10 +1,10 @@
 package io.ackrecovery.cli.audit;
 
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.operations.advice.StockRisk;
 import io.ackrecovery.store.FoldingTarget;
 import io.ackrecovery.store.PendingAckEntry;
 import io.ackrecovery.store.PendingAckTarget;
-import io.ackrecovery.store.internal.StockRisk;
 import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.OpenTransaction;
 import io.ackrecovery.store.record.PendingAckRecord;

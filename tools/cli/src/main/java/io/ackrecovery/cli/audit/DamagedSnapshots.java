@@ -2,10 +2,10 @@ package io.ackrecovery.cli.audit;
 
 import io.ackrecovery.cli.audit.SnapshotReport.Loss;
 import io.ackrecovery.log.bookkeeper.SnapshotDamage.Part;
-import io.ackrecovery.store.hanging.AdminCommands;
-import io.ackrecovery.store.internal.BookieAdvice;
-import io.ackrecovery.store.internal.SnapshotAdvice;
-import io.ackrecovery.store.internal.SnapshotAdvice.Procedure;
+import io.ackrecovery.operations.advice.AdminCommands;
+import io.ackrecovery.operations.advice.BookieAdvice;
+import io.ackrecovery.operations.advice.SnapshotAdvice;
+import io.ackrecovery.operations.advice.SnapshotAdvice.Procedure;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -2,8 +2,8 @@ package io.ackrecovery.cli.audit;
 
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogPosition;
-import io.ackrecovery.log.survey.LedgerFacts;
-import io.ackrecovery.log.survey.LogSurvey;
+import io.ackrecovery.operations.survey.LedgerFacts;
+import io.ackrecovery.operations.survey.LogSurvey;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

@@ -2,7 +2,7 @@ package io.ackrecovery.cli.audit;
 
 import io.ackrecovery.cli.CommandFailed;
 import io.ackrecovery.cli.hanging.HangingReport;
-import io.ackrecovery.log.internal.loss.EmptiedBookies;
+import io.ackrecovery.operations.bookies.EmptiedBookies;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package io.ackrecovery.cli.audit;
 
+import io.ackrecovery.operations.advice.AdminCommands;
 import io.ackrecovery.store.checkpoint.Checkpoint;
-import io.ackrecovery.store.hanging.AdminCommands;
 import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.OpenTransaction;
 import io.ackrecovery.store.record.TopicPosition;

@@ -1,6 +1,6 @@
 package io.ackrecovery.cli.audit;
 
-import io.ackrecovery.store.internal.StockRisk;
+import io.ackrecovery.operations.advice.StockRisk;
 import io.ackrecovery.store.record.AckType;
 import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.PendingAckRecord;

@@ -1,6 +1,6 @@
 package io.ackrecovery.cli.audit;
 
-import io.ackrecovery.log.survey.LedgerFacts;
+import io.ackrecovery.operations.survey.LedgerFacts;
 import io.ackrecovery.store.record.OpenTransaction;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,8 +1,8 @@
 package io.ackrecovery.cli.demo;
 
 import io.ackrecovery.log.LogKind;
-import io.ackrecovery.store.internal.Advice;
-import io.ackrecovery.store.internal.OfflineAdvice;
+import io.ackrecovery.operations.advice.Advice;
+import io.ackrecovery.operations.advice.OfflineAdvice;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.status.Gap;
 import io.ackrecovery.supervisor.status.Outcome;

@@ -1,7 +1,7 @@
 package io.ackrecovery.cli.demo;
 
 import io.ackrecovery.cli.Colors;
-import io.ackrecovery.store.internal.OfflineAdvice;
+import io.ackrecovery.operations.advice.OfflineAdvice;
 import io.ackrecovery.store.internal.Plural;
 import io.ackrecovery.supervisor.status.Gap;
 import java.io.PrintWriter;

@@ -5,7 +5,7 @@ import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.bookkeeper.StoredCursor;
-import io.ackrecovery.log.survey.ReadOnlyCluster;
+import io.ackrecovery.operations.survey.ReadOnlyCluster;
 import io.ackrecovery.store.CoordinatorTransactions;
 import io.ackrecovery.store.CoordinatorTransactions.Unfinished;
 import io.ackrecovery.store.LogRecovery;

@@ -2,10 +2,10 @@ package io.ackrecovery.cli.hanging;
 
 import io.ackrecovery.cli.hanging.ParticipantState.Hold;
 import io.ackrecovery.cli.hanging.ParticipantState.Read;
-import io.ackrecovery.store.hanging.Decision;
-import io.ackrecovery.store.hanging.Fact;
-import io.ackrecovery.store.hanging.HangingKind;
-import io.ackrecovery.store.hanging.Ruling;
+import io.ackrecovery.operations.hanging.Fact;
+import io.ackrecovery.operations.hanging.HangingKind;
+import io.ackrecovery.operations.hanging.Ruling;
+import io.ackrecovery.store.internal.Decision;
 import io.ackrecovery.store.record.TxnId;
 import java.time.Duration;
 import java.time.Instant;

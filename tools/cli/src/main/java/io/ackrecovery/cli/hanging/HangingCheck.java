@@ -1,7 +1,7 @@
 package io.ackrecovery.cli.hanging;
 
 import io.ackrecovery.cli.CommandFailed;
-import io.ackrecovery.store.hanging.HangingKind;
+import io.ackrecovery.operations.hanging.HangingKind;
 import io.ackrecovery.store.record.TxnId;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,8 +2,8 @@ package io.ackrecovery.cli.hanging;
 
 import io.ackrecovery.cli.Colors;
 import io.ackrecovery.cli.internal.ReportText;
-import io.ackrecovery.store.hanging.Ruling;
-import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.operations.advice.Advice;
+import io.ackrecovery.operations.hanging.Ruling;
 import java.io.PrintWriter;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

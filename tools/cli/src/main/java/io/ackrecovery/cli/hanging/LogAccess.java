@@ -1,7 +1,7 @@
 package io.ackrecovery.cli.hanging;
 
 import com.typesafe.config.Config;
-import io.ackrecovery.log.survey.ClusterAddress;
+import io.ackrecovery.operations.survey.ClusterAddress;
 import io.ackrecovery.store.RecoverySettings;
 import io.ackrecovery.supervisor.status.RecoveryObserver;
 import java.time.Duration;

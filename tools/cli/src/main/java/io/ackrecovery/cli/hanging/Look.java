@@ -2,9 +2,9 @@ package io.ackrecovery.cli.hanging;
 
 import io.ackrecovery.cli.Await;
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.store.hanging.Decision;
-import io.ackrecovery.store.hanging.Fact;
-import io.ackrecovery.store.hanging.HangingKind;
+import io.ackrecovery.operations.hanging.Fact;
+import io.ackrecovery.operations.hanging.HangingKind;
+import io.ackrecovery.store.internal.Decision;
 import io.ackrecovery.store.internal.KeptIds;
 import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.store.record.TxnId;

@@ -1,7 +1,7 @@
 package io.ackrecovery.cli.hanging;
 
 import io.ackrecovery.cli.hanging.ParticipantState.Hold;
-import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.internal.Decision;
 import io.ackrecovery.store.record.TxnId;
 import java.util.Objects;
 import java.util.stream.Collectors;

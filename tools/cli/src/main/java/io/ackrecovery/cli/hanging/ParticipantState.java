@@ -1,9 +1,9 @@
 package io.ackrecovery.cli.hanging;
 
 import io.ackrecovery.cli.internal.TopicEntries;
-import io.ackrecovery.log.survey.ParticipantLog;
-import io.ackrecovery.store.hanging.Decision;
-import io.ackrecovery.store.hanging.Trace;
+import io.ackrecovery.operations.hanging.Trace;
+import io.ackrecovery.operations.survey.ParticipantLog;
+import io.ackrecovery.store.internal.Decision;
 import io.ackrecovery.store.record.TxnId;
 import java.time.Instant;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.ackrecovery.cli.hanging;
 
 import io.ackrecovery.log.LogKind;
-import io.ackrecovery.log.survey.FoundLog;
+import io.ackrecovery.operations.survey.FoundLog;
 import io.ackrecovery.store.record.OpenTransaction;
 import io.ackrecovery.store.record.TxnId;
 import java.util.ArrayList;

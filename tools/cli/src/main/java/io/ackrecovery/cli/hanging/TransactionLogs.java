@@ -1,7 +1,7 @@
 package io.ackrecovery.cli.hanging;
 
-import io.ackrecovery.store.hanging.Decision;
-import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.operations.hanging.Fact;
+import io.ackrecovery.store.internal.Decision;
 import io.ackrecovery.store.internal.KeptIds;
 import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.store.record.TxnId;

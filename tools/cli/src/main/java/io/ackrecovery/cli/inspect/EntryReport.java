@@ -4,7 +4,7 @@ import io.ackrecovery.cli.RecordText;
 import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogPosition;
-import io.ackrecovery.log.bookkeeper.RawCopy;
+import io.ackrecovery.operations.bookies.RawCopy;
 import io.ackrecovery.store.record.MalformedRecord;
 import java.util.HexFormat;
 import java.util.List;

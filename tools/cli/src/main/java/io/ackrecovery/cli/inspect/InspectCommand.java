@@ -13,7 +13,7 @@ import io.ackrecovery.cli.SettingsOptions;
 import io.ackrecovery.cli.hanging.HangingOptions;
 import io.ackrecovery.cli.internal.TopicEntries;
 import io.ackrecovery.log.LogPosition;
-import io.ackrecovery.log.survey.ClusterAddress;
+import io.ackrecovery.operations.survey.ClusterAddress;
 import io.ackrecovery.store.RecoverySettings;
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.ackrecovery.cli.inspect;
 
-import io.ackrecovery.log.survey.LedgerFacts;
+import io.ackrecovery.operations.survey.LedgerFacts;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;

@@ -3,7 +3,7 @@ package io.ackrecovery.cli.inspect;
 import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.MalformedEntry;
-import io.ackrecovery.store.internal.OfflineAdvice;
+import io.ackrecovery.operations.advice.OfflineAdvice;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.HexFormat;
 

@@ -1,6 +1,6 @@
 package io.ackrecovery.cli.inspect;
 
-import io.ackrecovery.store.hanging.AdminCommands;
+import io.ackrecovery.operations.advice.AdminCommands;
 import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.OpenTransaction;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ackrecovery.cli.hanging.HangingReport;
 import io.ackrecovery.cli.hanging.HangingTransaction;
 import io.ackrecovery.cli.hanging.ParticipantReport;
-import io.ackrecovery.log.internal.loss.EmptiedBookies;
+import io.ackrecovery.operations.bookies.EmptiedBookies;
 import io.ackrecovery.supervisor.status.Gap;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;

@@ -10,13 +10,13 @@ import io.ackrecovery.cli.hanging.ParticipantReport;
 import io.ackrecovery.cli.internal.ReportText;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.bookkeeper.SnapshotDamage;
-import io.ackrecovery.log.internal.loss.EmptiedBookies;
-import io.ackrecovery.log.survey.LogFilter;
-import io.ackrecovery.store.hanging.Fact;
-import io.ackrecovery.store.hanging.HangingKind;
-import io.ackrecovery.store.hanging.Ruling;
-import io.ackrecovery.store.internal.Caution;
-import io.ackrecovery.store.internal.StockRisk;
+import io.ackrecovery.operations.advice.Caution;
+import io.ackrecovery.operations.advice.StockRisk;
+import io.ackrecovery.operations.bookies.EmptiedBookies;
+import io.ackrecovery.operations.hanging.Fact;
+import io.ackrecovery.operations.hanging.HangingKind;
+import io.ackrecovery.operations.hanging.Ruling;
+import io.ackrecovery.operations.survey.LogFilter;
 import io.ackrecovery.store.record.TxnId;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.CsvFileSource;
 class AuditOutputTest {
 
     private static final String TOPIC = "persistent://shop/live/orders";
-    private static final String TABLES = "../../store-actors/src/test/resources/cautions/";
+    private static final String TABLES = "../../tools/operations/src/test/resources/cautions/";
     private static final BookieStates WRITABLE = new BookieStates(3, 0, 0);
     private static final LogReport HEALTHY = log(Kind.subscription, "billing", null, null);
 

@@ -3,8 +3,8 @@ package io.ackrecovery.cli.audit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.log.LogKind;
-import io.ackrecovery.log.survey.LedgerFacts;
-import io.ackrecovery.log.survey.LogSurvey;
+import io.ackrecovery.operations.survey.LedgerFacts;
+import io.ackrecovery.operations.survey.LogSurvey;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;

@@ -3,7 +3,7 @@ package io.ackrecovery.cli.audit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.log.LogPosition;
-import io.ackrecovery.log.survey.LedgerFacts;
+import io.ackrecovery.operations.survey.LedgerFacts;
 import io.ackrecovery.store.PendingAckEntry;
 import io.ackrecovery.store.record.AckType;
 import io.ackrecovery.store.record.AckedPosition;

@@ -2,7 +2,7 @@ package io.ackrecovery.cli.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ackrecovery.store.internal.StockRisk;
+import io.ackrecovery.operations.advice.StockRisk;
 import io.ackrecovery.store.record.AckType;
 import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.PendingAckRecord;

@@ -7,7 +7,7 @@ import io.ackrecovery.log.LedgerLost;
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogPosition;
-import io.ackrecovery.store.internal.OfflineAdvice;
+import io.ackrecovery.operations.advice.OfflineAdvice;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.ackrecovery.cli.hanging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.log.LogPosition;
-import io.ackrecovery.log.survey.LedgerFacts;
+import io.ackrecovery.operations.survey.LedgerFacts;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;

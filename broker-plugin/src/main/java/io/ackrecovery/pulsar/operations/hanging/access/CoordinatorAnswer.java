@@ -1,6 +1,6 @@
 package io.ackrecovery.pulsar.operations.hanging.access;
 
-import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.operations.hanging.Fact;
 import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.store.record.CoordinatorRecord.Status;
 import java.util.OptionalLong;

@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.operations.hanging.access;
 
 import io.ackrecovery.admin.recoveries.Refusal;
+import io.ackrecovery.operations.hanging.Fact;
 import io.ackrecovery.pulsar.guard.CoordinatorQueries;
 import io.ackrecovery.pulsar.logs.TransactionAges;
 import io.ackrecovery.store.internal.TransactionCounter;

@@ -3,11 +3,11 @@ package io.ackrecovery.pulsar.operations.hanging.access;
 import static io.ackrecovery.pulsar.logs.LowWaterMarks.KEEP_OTHERS;
 
 import io.ackrecovery.admin.hanging.Participant;
+import io.ackrecovery.operations.hanging.Fact;
+import io.ackrecovery.operations.hanging.Trace;
 import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.logs.OpenTransactions;
-import io.ackrecovery.store.hanging.Decision;
-import io.ackrecovery.store.hanging.Fact;
-import io.ackrecovery.store.hanging.Trace;
+import io.ackrecovery.store.internal.Decision;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

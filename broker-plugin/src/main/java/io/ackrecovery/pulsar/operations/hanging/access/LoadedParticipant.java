@@ -1,9 +1,9 @@
 package io.ackrecovery.pulsar.operations.hanging.access;
 
 import io.ackrecovery.admin.hanging.Participant;
-import io.ackrecovery.store.hanging.Decision;
-import io.ackrecovery.store.hanging.Fact;
-import io.ackrecovery.store.hanging.Trace;
+import io.ackrecovery.operations.hanging.Fact;
+import io.ackrecovery.operations.hanging.Trace;
+import io.ackrecovery.store.internal.Decision;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -5,7 +5,7 @@ import static io.ackrecovery.pulsar.logs.LowWaterMarks.KEEP_OTHERS;
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.logs.Namespaces;
-import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.internal.Decision;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

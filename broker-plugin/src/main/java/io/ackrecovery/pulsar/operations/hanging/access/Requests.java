@@ -4,7 +4,7 @@ import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.admin.hanging.SearchProgress;
 import io.ackrecovery.admin.hanging.TransactionRequest;
 import io.ackrecovery.admin.recoveries.Refusal;
-import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.operations.hanging.Fact;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.ackrecovery.pulsar.operations.hanging.evidence;
 
-import io.ackrecovery.store.internal.ScalableRecords;
+import io.ackrecovery.operations.hanging.ScalableRecords;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.Set;

@@ -1,10 +1,10 @@
 package io.ackrecovery.pulsar.operations.hanging.evidence;
 
 import io.ackrecovery.admin.hanging.Participant;
+import io.ackrecovery.operations.hanging.Fact;
+import io.ackrecovery.operations.hanging.Ruling;
+import io.ackrecovery.operations.hanging.Trace;
 import io.ackrecovery.pulsar.operations.hanging.access.LoadedParticipant;
-import io.ackrecovery.store.hanging.Fact;
-import io.ackrecovery.store.hanging.Ruling;
-import io.ackrecovery.store.hanging.Trace;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -11,6 +11,7 @@ import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import io.ackrecovery.admin.hanging.HangingReport;
+import io.ackrecovery.operations.hanging.Fact;
 import io.ackrecovery.pulsar.logs.TransactionAges;
 import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorAnswer;
 import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
@@ -20,7 +21,6 @@ import io.ackrecovery.pulsar.operations.hanging.evidence.EvidenceSearch;
 import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionEvidence;
 import io.ackrecovery.pulsar.runtime.Clocks;
 import io.ackrecovery.pulsar.runtime.HangingSettings;
-import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.store.record.CoordinatorRecord.Status;
 import java.time.Duration;

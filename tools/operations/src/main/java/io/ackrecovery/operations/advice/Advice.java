@@ -1,0 +1,333 @@
+package io.ackrecovery.operations.advice;
+
+import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.LogNaming;
+import io.ackrecovery.operations.advice.BookieAdvice.Disks;
+import io.ackrecovery.store.internal.CleanUp;
+import io.ackrecovery.store.preview.GapPreviews;
+import io.ackrecovery.store.record.TxnId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The only table of what an operator should do, together with {@link BookieAdvice}, {@link Caution}, {@link
+ * CertificateAdvice}, {@link CursorAdvice}, {@link EndAdvice}, {@link NewLedgerAdvice}, {@link RepairAdvice}, {@link
+ * SnapshotAdvice}, {@link TieredStorageAdvice} and {@link TopicAdvice}. This part is about logs, transactions and the Pulsar
+ * cluster. The command line, previews and {@code diagnose} present it, and print the text of a step before its command.
+ *
+ * @param steps in the order in which to consider them
+ */
+public record Advice(List<Step> steps) {
+
+    /** After a skip in the log of a subscription. */
+    public static final String AFTER_A_GAP = "expect redelivery of the messages that the gap acknowledged";
+
+    public static final String BEFORE_ABORT =
+            "Abort it only if its application will not commit it. A restarted job, for"
+                    + " example in Flink, may still do so, and would lose these results. An abort hides its messages, and releases"
+                    + " those that it has acknowledged.";
+
+    public static final String IF_NOT_COMMITTING = "If its application will not commit it, abort it.";
+
+    public static final String BEFORE_DELETE =
+            "A deletion cannot be undone. Before you delete a log, check that nothing uses it:"
+                    + " 'pulsar-admin topics subscriptions TOPIC' must not list its subscription.";
+
+    private static final String TOOL = "pulsar-admin ack-recovery ";
+    private static final String PREVIEW = "Omit --yes for a preview.";
+    static final String RECONNECT = "All clients of the topic reconnect.";
+
+    /**
+     * One thing to do.
+     *
+     * @param action what to do and under which condition, as sentences
+     * @param warnings what to do first, and the consequences
+     */
+    public record Step(
+            String action, List<String> warnings, @Nullable String command) {
+
+        static Step of(String action) {
+            return new Step(action, List.of(), null);
+        }
+
+        static Step of(String action, String command) {
+            return new Step(action, List.of(), command);
+        }
+
+        /** All that must be read before the command. */
+        public String text() {
+            boolean hasPreview = command != null && command.endsWith(" --yes");
+            return Stream.of(List.of(action), warnings, hasPreview ? List.of(PREVIEW) : List.<String>of())
+                    .flatMap(List::stream)
+                    .collect(Collectors.joining(" "));
+        }
+    }
+
+    /**
+     * The log that has failed.
+     *
+     * @param topic null if no command can address the log, as in an exported file
+     */
+    public record Log(
+            LogKind kind, @Nullable String topic, @Nullable String subscription) {
+
+        public static Log unnamed(LogKind kind) {
+            return new Log(kind, null, null);
+        }
+
+        /** A coordinator needs no topic. */
+        public static Log of(String name, @Nullable String topic, @Nullable String subscription) {
+            LogKind kind = LogKind.of(name);
+            return new Log(kind, kind == LogKind.COORDINATOR ? LogNaming.coordinatorTopic(name) : topic, subscription);
+        }
+
+        @Nullable
+        String command(String verb) {
+            if (topic == null) {
+                return null;
+            }
+            return subscription == null
+                    ? AdminCommands.onTopic("ack-recovery " + verb + " --topic", topic)
+                    : AdminCommands.onSubscription(verb, topic, subscription);
+        }
+
+        @Nullable
+        String skip(String verb) {
+            String command = command(verb);
+            return command == null
+                    ? null
+                    : command
+                            + switch (kind) {
+                                case PENDING_ACKS -> " --yes";
+                                case TRANSACTION_BUFFER -> " --kind transaction_buffer --yes";
+                                case COORDINATOR -> " --kind transaction_coordinator --yes";
+                            };
+        }
+    }
+
+    /**
+     * What is known about a failure.
+     *
+     * @param isRetrying whether a broker keeps trying by itself
+     */
+    public record Known(
+            boolean isRetrying,
+            boolean isSkippable,
+            @Nullable Long ledger,
+            Disks disks,
+            CleanUp cleanUp) {
+        public Known(boolean isRetrying, boolean isSkippable, @Nullable Long ledger) {
+            this(isRetrying, isSkippable, ledger, Disks.UNKNOWN, CleanUp.UNKNOWN);
+        }
+
+        /** For a tool that has read the log itself, and has no status of a recovery. */
+        public static Known offline(Problem problem, @Nullable Long ledger) {
+            return new Known(false, problem == Problem.LOST || problem == Problem.MALFORMED, ledger);
+        }
+    }
+
+    /** A subscription or topic in the first line of a finding. */
+    public static String nameOf(String topic, @Nullable String subscription) {
+        return (subscription == null ? "" : subscription + " on ") + topic.replaceFirst("^persistent://", "");
+    }
+
+    /** The end of a finding. The tools recognize it by its beginning, and print it after the steps. */
+    public static String more(String section) {
+        return "More: " + section;
+    }
+
+    /** The section of the manual for a recovery that has failed. */
+    public static String sectionOf(Problem problem, boolean isRetrying) {
+        return switch (problem) {
+            case LOST, DAMAGED, MALFORMED -> "docs/operations.md#restore-or-skip-lost-data";
+            case UNAVAILABLE -> "docs/operations.md#a-ledger-stays-unavailable";
+            case SNAPSHOT_UNAVAILABLE -> "docs/operations.md#a-snapshot-stays-unavailable";
+            case REFUSED, MOVED, OTHER ->
+                isRetrying
+                        ? "docs/operations.md#ackrecoverystuck"
+                        : "docs/operations.md#a-recovery-stops-without-lost-data";
+        };
+    }
+
+    static Advice inOrder(Step... steps) {
+        return new Advice(List.of(steps));
+    }
+
+    /** For a recovery that has failed, or would fail. */
+    public static Advice of(Problem problem, Log log, Known known) {
+        if (known.isRetrying()) {
+            return new Advice(whileRetrying(problem, log, known));
+        }
+        List<Step> steps = new ArrayList<>();
+        steps.add(new Step(
+                problem == Problem.UNAVAILABLE && known.disks().areBroken()
+                        ? BookieAdvice.toRestore(known.disks()).action() + " Then retry."
+                        : beforeRetry(problem, known.ledger() == null ? "the ledger" : "ledger " + known.ledger()),
+                log.kind() == LogKind.PENDING_ACKS && log.topic() != null ? List.of(RECONNECT) : List.of(),
+                log.command("retry")));
+        if (known.disks().callForRepair(problem)) {
+            steps.add(BookieAdvice.REPAIR);
+        } else if (known.isSkippable()) {
+            steps.add(new Step(
+                    "Otherwise skip the data for good.",
+                    beforeSkip(log.kind(), false, known.cleanUp()),
+                    log.skip("skip")));
+        }
+        return new Advice(steps);
+    }
+
+    private static String beforeRetry(Problem problem, String ledger) {
+        return switch (problem) {
+            case LOST ->
+                "If you can restore " + ledger
+                        + ", do that and retry (a deleted ledger needs a backup of both the metadata store and the bookies).";
+            case DAMAGED -> "If you have an intact copy of " + ledger + ", restore it on its bookies and retry.";
+            case MALFORMED ->
+                "Save the entry with inspect --entry. If a newer broker has written it, upgrade and retry.";
+            case REFUSED -> "Correct managedLedgerPassword, the digest type or the path, then retry.";
+            case UNAVAILABLE, SNAPSHOT_UNAVAILABLE ->
+                "Restore access to the bookies and the metadata store, then retry.";
+            case MOVED -> "If the new owner of the log does not serve the topic, retry.";
+            case OTHER ->
+                "This failure is unknown. If the error names a setting, correct it; otherwise report a bug. Then retry.";
+        };
+    }
+
+    private static List<Step> whileRetrying(Problem problem, Log log, Known known) {
+        return switch (problem) {
+            case SNAPSHOT_UNAVAILABLE -> {
+                String command = log.command("skip --snapshot");
+                yield List.of(
+                        new Step(
+                                "If that takes too long, read the whole topic instead.",
+                                beforeSkipOfSnapshot(),
+                                command == null ? null : command + " --yes"),
+                        BookieAdvice.REPAIR);
+            }
+            case UNAVAILABLE ->
+                List.of(
+                        BookieAdvice.toRestore(known.disks()),
+                        known.isSkippable() && known.disks() == Disks.UNKNOWN
+                                ? new Step(
+                                        "If its storage is gone for good, skip the unavailable entries.",
+                                        beforeSkip(log.kind(), true, known.cleanUp()),
+                                        log.skip("skip --unavailable"))
+                                : BookieAdvice.REPAIR);
+            default -> List.of(forBlockedThread());
+        };
+    }
+
+    /**
+     * What a skip costs, and then its cautions.
+     *
+     * @param mayReturn whether the data is only unavailable
+     */
+    public static List<String> beforeSkip(LogKind kind, boolean mayReturn, CleanUp cleanUp) {
+        List<String> warnings = new ArrayList<>();
+        warnings.add(
+                switch (kind) {
+                    case PENDING_ACKS -> GapPreviews.EFFECT_ON_MESSAGES;
+                    case TRANSACTION_BUFFER ->
+                        "After a skip, the messages in the gap are lost. A transaction whose end was among them is in doubt, and you must end it.";
+                    case COORDINATOR -> "The coordinator can lose the outcome of transactions, or forget them.";
+                });
+        if (mayReturn && kind == LogKind.TRANSACTION_BUFFER) {
+            warnings.add(
+                    "The transactional messages in the gap stay hidden, also committed ones, even if the storage returns.");
+        }
+        warnings.addAll(Caution.lines(new Caution.Skip(kind, mayReturn, cleanUp)));
+        return List.copyOf(warnings);
+    }
+
+    public static List<String> beforeSkipOfSnapshot() {
+        return List.of("Nothing is lost, but consumers wait until the topic is read, even if the snapshot returns."
+                + " A lost ledger anywhere in the topic stops this recovery.");
+    }
+
+    /** Follows the steps for one of several recoveries with the same problem. */
+    public static Step forTheOthers(boolean isRetrying) {
+        return isRetrying
+                ? Step.of("List all recoveries with their causes.", TOOL + "list")
+                : new Step(
+                        "Those steps are for the first example; diagnose again for the next. When the data of all is restored,"
+                                + " retry them at once.",
+                        List.of("All clients of their topics reconnect."),
+                        TOOL + "retry --all-stopped --all-brokers");
+    }
+
+    /** For a finding about the Pulsar cluster that only the facts of a topic can decide. */
+    public static Step toDiagnose(String topic) {
+        return Step.of(
+                "Diagnose each topic that is named above, which prints the next step. This changes nothing.",
+                AdminCommands.onTopic("ack-recovery diagnose", topic));
+    }
+
+    public static Step toFindHanging() {
+        return Step.of(
+                "List the hanging transactions, with the commands that end them. This changes nothing.",
+                TOOL + "find-hanging");
+    }
+
+    public static Step forSilentCoordinators() {
+        return Step.of("Resolve the findings above first. If this remains, find-hanging gives the reason.");
+    }
+
+    public static Advice forFullCoordinator(long coordinator) {
+        return inOrder(
+                Step.of(
+                        "List its open transactions, and let their applications end the old ones. This changes nothing.",
+                        "pulsar-admin transactions slow-transactions --coordinator-id " + coordinator + " --time 1s"),
+                Step.of(
+                        "If the applications need so many, raise maxActiveTransactionsPerCoordinator and restart the brokers."));
+    }
+
+    public static Step forBypassedGuards() {
+        return Step.of("Upgrade Ack Recovery, or return to a tested release of Pulsar.");
+    }
+
+    public static Step toJoinCluster() {
+        return Step.of("Unless the broker has just started, check its certificate, address and port.");
+    }
+
+    /** For a role that may not read all the facts. */
+    public static Step toAskAnOperator() {
+        return Step.of(
+                "Ask an operator of the Pulsar cluster to run the same diagnosis, which shows a superuser more.");
+    }
+
+    public static Step forMissingBrokers() {
+        return Step.of("If a broker is down, restart it, or wait: others take its topics when its metadata session has"
+                + " expired. Otherwise correct what its line above says.");
+    }
+
+    public static Step forMissingPermit() {
+        return Step.of("If the bookies are not busy, raise ackRecoverySupervisorMaxPermits.");
+    }
+
+    public static Step forBlockedThread() {
+        return Step.of(
+                "Diagnose it again. If nothing changes, a thread of its broker may be blocked: take a thread dump.");
+    }
+
+    public static Step whileReplaying() {
+        return Step.of("Wait. An unload would start the replay over.");
+    }
+
+    public static Step toInitialiseCoordinators() {
+        return Step.of("Run 'bin/pulsar initialize-transaction-coordinator-metadata' once, with the clusterName as"
+                + " --cluster and the URL of the configuration store as --configuration-store.");
+    }
+
+    /** For a transaction that its client can still commit. {@link #BEFORE_ABORT} must precede it. */
+    public static Step toAbort(TxnId transaction) {
+        return Step.of(IF_NOT_COMMITTING, AdminCommands.abort(transaction));
+    }
+
+    /** All steps without their commands. */
+    public String text() {
+        return steps.stream().map(Step::text).collect(Collectors.joining(" "));
+    }
+}

@@ -1,0 +1,182 @@
+package io.ackrecovery.operations.advice;
+
+import static io.ackrecovery.store.internal.Decision.COMMIT;
+
+import io.ackrecovery.operations.advice.Advice.Step;
+import io.ackrecovery.operations.hanging.Fact;
+import io.ackrecovery.operations.hanging.Ruling;
+import io.ackrecovery.operations.hanging.ScalableState;
+import io.ackrecovery.operations.hanging.TransactionFacts;
+import io.ackrecovery.store.internal.CleanUp;
+import io.ackrecovery.store.internal.Decision;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The part of {@link Advice} about the end of a hanging transaction. Transactions with equal facts share one {@link
+ * #explanation}, and each has its own {@link #steps}, so that no command decides about another transaction.
+ *
+ * @param reasonToRelease why a commit does not apply the acknowledgements, as a clause
+ */
+public record EndAdvice(Ruling ruling, TransactionFacts facts, Optional<String> reasonToRelease, CleanUp cleanUp) {
+
+    /** The released text {@link #unexamined} has these, and the released effect of an end has the others. */
+    private static final Set<Caution> ABOUT_ORIGIN =
+            EnumSet.of(Caution.ASK_OTHER_CLUSTER, Caution.SEARCH_IF_LOG_WAS_CUT, Caution.LOG_MAY_BE_LOST);
+
+    private static final String JUMPS = "The coordinator's counter jumps far beyond this id, unless it already has.";
+
+    /** The paragraphs to read before any command: the notes, the cautions, and what each offered end does. */
+    public List<String> explanation() {
+        List<String> paragraphs = new ArrayList<>(notes());
+        cautions().forEach(caution -> paragraphs.add(caution.line()));
+        List<Decision> ends = ruling.offered();
+        paragraphs.add(
+                ends.isEmpty()
+                        ? "No end is safe now. Without --yes, end-transaction shows what --commit or --abort needs."
+                        : String.join(" ", ends.stream().map(this::effectOnData).toList())
+                                + (ends.stream().anyMatch(this::announcesJump) ? " " + JUMPS : "")
+                                + " An end cannot be undone.");
+        return List.copyOf(paragraphs);
+    }
+
+    /** @param commands those of {@link Ruling#commands} */
+    public List<Step> steps(List<String> commands) {
+        List<Decision> ends = ruling.offered();
+        return IntStream.range(0, commands.size())
+                .mapToObj(index -> Step.of(action(ends.get(index)), commands.get(index)))
+                .toList();
+    }
+
+    /** When to choose this end. */
+    public String action(Decision end) {
+        if (ruling.idMayBeReused()) {
+            return "Both ends may be wrong. Check in the application which client has sent the open messages."
+                    + " This command is only a preview.";
+        }
+        if (ruling.outcome() == Ruling.Outcome.CONFLICT) {
+            return "Its records contradict each other, and only this end is allowed. Check in the application first.";
+        }
+        if (ruling.decision().isPresent()) {
+            return end == COMMIT ? "Commit it." : "Abort it.";
+        }
+        return end == COMMIT
+                ? "If you know that it was committed, commit it."
+                : "If you know that it was not committed, abort it.";
+    }
+
+    /** The cautions of the offered ends. If none is offered, an operator can still force either. */
+    public List<Caution> cautions() {
+        return cautions(ruling.offered().isEmpty() ? List.of(Decision.values()) : ruling.offered());
+    }
+
+    public List<Caution> cautions(List<Decision> ends) {
+        return Caution.of(ends.stream().map(this::end).toList());
+    }
+
+    private Caution.End end(Decision decision) {
+        return new Caution.End(facts, ruling, decision, cleanUp);
+    }
+
+    /** What the tools have not seen. */
+    public List<String> notes() {
+        List<String> notes = new ArrayList<>();
+        if (facts.isIncomplete() && !facts.isUnassigned()) {
+            notes.add(whyParticipantsAreUnknown()
+                    + (facts.has(Fact.SEARCH_FAILED)
+                            ? ", and the search could not read all logs."
+                            : ", and not all logs were searched; end-transaction --search reads them."));
+        }
+        if (facts.has(Fact.ENTRIES_LOST)) {
+            notes.add("An examined log has lost entries, which may include messages or markers of this transaction.");
+        }
+        return List.copyOf(notes);
+    }
+
+    private String whyParticipantsAreUnknown() {
+        if (facts.is(Fact.IN_DOUBT)) {
+            return "Skipped records may have named more participants";
+        }
+        return facts.isScalable()
+                ? "A scalable coordinator lists no regular topics"
+                : "Its coordinator has forgotten its participants";
+    }
+
+    /** What this end does, as sentences. */
+    public String effect(Decision end) {
+        return effectOnData(end) + (announcesJump(end) ? " " + JUMPS : "");
+    }
+
+    private String effectOnData(Decision end) {
+        return end == COMMIT ? effectOfCommit() : effectOfAbort();
+    }
+
+    private boolean announcesJump(Decision end) {
+        return end(end).movesCounter();
+    }
+
+    private String effectOfCommit() {
+        String delivers = "A commit delivers its messages, also late ones";
+        if (reasonToRelease.isEmpty()) {
+            return delivers + ", and then applies its acknowledgements.";
+        }
+        return facts.has(Fact.ACKS_OPEN, Fact.ACKS_LATE)
+                ? delivers + ". Its open acknowledgements are released and their messages come again, because "
+                        + reasonToRelease.get() + "."
+                : delivers + ".";
+    }
+
+    private String effectOfAbort() {
+        return facts.isUnassigned() && ruling.offers(COMMIT)
+                ? "An abort hides its messages, even confirmed ones, and undoes its acknowledgements."
+                : "An abort hides its messages, and releases those that it has acknowledged.";
+    }
+
+    /** The section of the manual with the steps and the rarer cases, relative to the release. */
+    public String section() {
+        if (ruling.idMayBeReused()) {
+            return "docs/hanging.md#one-id-for-two-transactions";
+        }
+        if (facts.scalable() != ScalableState.NOT_ASSIGNED) {
+            return "docs/hanging.md#transactions-of-the-pulsar-5-client";
+        }
+        if (facts.has(Fact.TERMINATED)) {
+            return "docs/hanging.md#a-topic-is-terminated";
+        }
+        if (facts.isUnassigned()) {
+            return "docs/hanging.md#ids-from-another-pulsar-cluster";
+        }
+        return facts.is(Fact.IN_DOUBT) ? "docs/hanging.md#transactions-in-doubt" : "docs/hanging.md#find-and-end-them";
+    }
+
+    /** For {@link Ruling#unexamined}. Programs that know only that text and one of the next two get every caution. */
+    public Optional<String> unexamined() {
+        return joined(
+                Stream.concat(cautions().stream().filter(ABOUT_ORIGIN::contains).map(Caution::line), notes().stream()));
+    }
+
+    /** For {@link Ruling.End#effect}. */
+    public String effectWithCautions(Decision end) {
+        return joined(Stream.concat(Stream.of(effect(end)), beyondOrigin(cautions(List.of(end)))))
+                .orElseThrow();
+    }
+
+    /** For {@link Ruling#warning}. */
+    public Optional<String> warning() {
+        boolean jumps = ruling.offered().stream().anyMatch(this::announcesJump);
+        return joined(Stream.concat(jumps ? Stream.of(JUMPS) : Stream.empty(), beyondOrigin(cautions())));
+    }
+
+    private static Stream<String> beyondOrigin(List<Caution> cautions) {
+        return cautions.stream().filter(each -> !ABOUT_ORIGIN.contains(each)).map(Caution::line);
+    }
+
+    private static Optional<String> joined(Stream<String> sentences) {
+        return sentences.reduce((first, second) -> first + " " + second);
+    }
+}

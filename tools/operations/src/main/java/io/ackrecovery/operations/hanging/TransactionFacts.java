@@ -1,0 +1,100 @@
+package io.ackrecovery.operations.hanging;
+
+import static io.ackrecovery.operations.hanging.Fact.COMMIT_MARKER;
+import static io.ackrecovery.operations.hanging.Fact.ENTRIES_LOST;
+import static io.ackrecovery.operations.hanging.Fact.ERASED;
+import static io.ackrecovery.operations.hanging.Fact.FORGOTTEN;
+import static io.ackrecovery.operations.hanging.Fact.IN_DOUBT;
+import static io.ackrecovery.operations.hanging.Fact.NEVER_ASSIGNED;
+import static io.ackrecovery.operations.hanging.Fact.NO_COORDINATOR;
+import static io.ackrecovery.operations.hanging.Fact.OPERATOR_COMMIT;
+import static io.ackrecovery.operations.hanging.Fact.RUNNING;
+import static io.ackrecovery.operations.hanging.Fact.SEARCHED_ALL;
+
+import io.ackrecovery.store.internal.Decision;
+import java.util.EnumSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The facts about one transaction, with the questions that both the rule and the cautions ask of them. */
+public final class TransactionFacts {
+
+    private final Set<Fact> facts;
+
+    /** Answers from different times can differ. The first in the order of {@link Fact} counts. */
+    private final @Nullable Fact coordinator;
+
+    private final ScalableState scalable;
+
+    public TransactionFacts(Set<Fact> facts) {
+        this.facts = Set.copyOf(facts);
+        coordinator = EnumSet.range(RUNNING, NEVER_ASSIGNED).stream()
+                .filter(facts::contains)
+                .findFirst()
+                .orElse(null);
+        scalable = ScalableState.of(facts);
+    }
+
+    /** Whether this is the answer of the coordinator that counts. */
+    public boolean is(Fact ofCoordinator) {
+        return coordinator == ofCoordinator;
+    }
+
+    public boolean has(Fact... anyOf) {
+        for (Fact fact : anyOf) {
+            if (facts.contains(fact)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    public ScalableState scalable() {
+        return scalable;
+    }
+
+    public boolean mayBeRunning() {
+        return coordinator == null || is(RUNNING);
+    }
+
+    /** Whether the regular coordinator does not have the transaction. */
+    public boolean isGone() {
+        return is(ERASED) || is(FORGOTTEN) || is(NEVER_ASSIGNED);
+    }
+
+    public boolean hasLostRecords() {
+        return has(ENTRIES_LOST) || is(ERASED) || is(IN_DOUBT);
+    }
+
+    /** Whether only a scalable coordinator has assigned the id. */
+    public boolean isScalable() {
+        return scalable != ScalableState.NOT_ASSIGNED && is(NEVER_ASSIGNED);
+    }
+
+    /**
+     * Whether a log that was not searched may have the decision. In this Pulsar cluster, only an operator can have
+     * committed an id that no coordinator has assigned, and that decision is stored. A broker that doubts the
+     * coordinator's counter also reports the id as forgotten, which counts first.
+     */
+    public boolean isIncomplete() {
+        boolean mayBeScalableCommit = isScalable() && !scalable.opposes(Decision.COMMIT);
+        return (is(ERASED) || is(FORGOTTEN) || is(IN_DOUBT) || mayBeScalableCommit) && !has(SEARCHED_ALL);
+    }
+
+    /** Whether neither kind of coordinator knows of having assigned the id. */
+    public boolean isUnassigned() {
+        return has(NEVER_ASSIGNED) && scalable == ScalableState.NOT_ASSIGNED && isGone();
+    }
+
+    /** Whether a commit of an unassigned id suggests that the coordinator has lost its log. */
+    public boolean hasCounterGoneBack() {
+        return isUnassigned()
+                && !has(NO_COORDINATOR)
+                && (has(FORGOTTEN) || (has(COMMIT_MARKER) && !has(OPERATOR_COMMIT)));
+    }
+
+    /** Whether the id probably comes from another Pulsar cluster. No search rules out a commit there. */
+    public boolean isForeign() {
+        return isUnassigned() && !hasCounterGoneBack();
+    }
+}
