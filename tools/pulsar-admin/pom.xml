@@ -38,10 +38,10 @@
       </exclusions>
     </dependency>
     <dependency>
-      <!-- Has the table of advice, whose commands must parse. -->
+      <!-- The archive bundles its package "text". Tests use its table of advice, whose commands must parse. -->
       <groupId>io.ackrecovery</groupId>
       <artifactId>ack-recovery-operations</artifactId>
-      <scope>test</scope>
+      <optional>true</optional>
       <exclusions>
         <exclusion>
           <groupId>*</groupId>
@@ -119,6 +119,7 @@
               <target>
                 <zip destfile="${project.build.directory}/ack-recovery-pulsar-admin.nar" modificationtime="${project.build.outputTimestamp}">
                   <zipfileset src="${project.build.directory}/${project.build.finalName}.jar" includes="META-INF/MANIFEST.MF"/>
+                  <zipfileset src="${io.ackrecovery:ack-recovery-operations:jar}" includes="io/ackrecovery/operations/text/*"/>
                   <zipfileset dir="${project.build.outputDirectory}" includes="META-INF/services/**"/>
                   <zipfileset dir="${project.build.directory}" includes="${project.build.finalName}.jar" prefix="META-INF/bundled-dependencies"/>
                 </zip>

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ackrecovery.operations.text.Escapes;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.Charset;
@@ -186,7 +187,7 @@ class AuditDocumentsTest {
     @ParameterizedTest
     @CsvSource({"UTF-8, ü日😀", "ISO-8859-1, ü\\u65e5\\ud83d\\ude00", "US-ASCII, \\u00fc\\u65e5\\ud83d\\ude00"})
     void tablesEscapeWhatTheLocaleLacks(Charset encoding, String shown) {
-        assertThat(TerminalText.of("ü日😀", encoding)).isEqualTo(shown);
+        assertThat(Escapes.forTerminal("ü日😀", encoding)).isEqualTo(shown);
     }
 
     private void assertRefused(Ran ran, String cause) {

@@ -5,6 +5,7 @@ import static io.ackrecovery.pulsaradmin.RecoveryFilter.SUBSCRIPTION;
 import static io.ackrecovery.pulsaradmin.RecoveryFilter.TOPIC;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ackrecovery.operations.text.Wrapping;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -4,6 +4,7 @@ import static io.ackrecovery.pulsaradmin.AckRecoveryCommands.refusal;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ackrecovery.operations.text.Escapes;
 import io.ackrecovery.pulsaradmin.EndPreviews.Name;
 import io.ackrecovery.pulsaradmin.EndPreviews.Preview;
 import java.net.URLDecoder;
@@ -262,7 +263,7 @@ record EndHanging(
                 bytes = 0;
             }
             current.add(topic);
-            bytes += Output.ascii(topic).length();
+            bytes += Escapes.asciiJson(topic).length();
         }
         requests.add(current);
         return requests;
@@ -412,7 +413,7 @@ record EndHanging(
     }
 
     private JsonNode post(String broker, String command, Map<String, Object> fields) throws Exception {
-        String body = Output.ascii(new ObjectMapper().writeValueAsString(fields));
+        String body = Escapes.asciiJson(new ObjectMapper().writeValueAsString(fields));
         for (int attempt = 1; ; attempt++) {
             try {
                 return api().onBroker(broker, path(transaction, command), path -> api().post(path, body));

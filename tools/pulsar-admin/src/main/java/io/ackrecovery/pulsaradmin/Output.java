@@ -2,13 +2,13 @@ package io.ackrecovery.pulsaradmin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ackrecovery.operations.text.Escapes;
+import io.ackrecovery.operations.text.Wrapping;
 import java.io.PrintStream;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -21,16 +21,12 @@ record Output(PrintStream out, boolean json, int width) {
     private static final List<String> COLUMNS =
             List.of("TOPIC", "SUBSCRIPTION", "PHASE", "ATTEMPTS", "ENTRIES", "LAST CAUSE");
 
-    private static final Pattern UNUSUAL = Pattern.compile("[^ -~]");
-    private static final Pattern NOT_ASCII = Pattern.compile("[^\\x00-~]");
-    private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
-
-    /** What {@link #escaped} replaces. Java 17 has no property for the encoding of its standard output. */
-    private static final Pattern UNPRINTABLE =
+    /** Java 17 has no property for the encoding of its standard output. */
+    private static final Charset ENCODING =
             System.getProperty("stdout.encoding", Charset.defaultCharset().name())
                             .equals("UTF-8")
-                    ? INVISIBLE
-                    : UNUSUAL;
+                    ? StandardCharsets.UTF_8
+                    : StandardCharsets.US_ASCII;
 
     Output(PrintStream out, boolean json) {
         this(out, json, widthOf(System.getenv("COLUMNS")));
@@ -42,14 +38,7 @@ record Output(PrintStream out, boolean json, int width) {
 
     /** One line that a terminal shows as it is. Other characters are escaped as in JSON. */
     static String escaped(String text) {
-        return escaped(text, UNPRINTABLE);
-    }
-
-    private static String escaped(String text, Pattern characters) {
-        return characters
-                .matcher(text)
-                .replaceAll(match -> Matcher.quoteReplacement(
-                        match.group().chars().mapToObj("\\u%04x"::formatted).collect(Collectors.joining())));
+        return Escapes.forTerminal(text, ENCODING);
     }
 
     /** The topic and the subscription, or the name of the log if they are unknown. */
@@ -180,11 +169,6 @@ record Output(PrintStream out, boolean json, int width) {
         return StreamSupport.stream(array.spliterator(), false).toList();
     }
 
-    /** The same JSON, whatever encoding its reader assumes. */
-    static String ascii(String json) {
-        return escaped(json, NOT_ASCII);
-    }
-
     /** Is only printed as text. */
     void note(String text) {
         String words = text.stripLeading();
@@ -215,6 +199,6 @@ record Output(PrintStream out, boolean json, int width) {
 
     /** Writes ASCII, which is valid UTF-8 whatever the encoding of the locale. */
     private void print(Object document) {
-        out.println(escaped(new ObjectMapper().valueToTree(document).toPrettyString(), NOT_ASCII));
+        out.println(Escapes.asciiJson(new ObjectMapper().valueToTree(document).toPrettyString()));
     }
 }

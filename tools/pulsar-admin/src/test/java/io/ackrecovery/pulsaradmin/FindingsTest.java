@@ -13,6 +13,7 @@ import io.ackrecovery.operations.advice.Caution;
 import io.ackrecovery.operations.advice.EndAdvice;
 import io.ackrecovery.operations.hanging.Fact;
 import io.ackrecovery.operations.hanging.Ruling;
+import io.ackrecovery.operations.text.Wrapping;
 import io.ackrecovery.store.internal.CleanUp;
 import io.ackrecovery.store.internal.Decision;
 import io.ackrecovery.store.record.TxnId;

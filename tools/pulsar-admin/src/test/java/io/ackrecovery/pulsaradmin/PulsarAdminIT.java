@@ -111,7 +111,8 @@ class PulsarAdminIT {
     /** Without the classes of this module, which are in the archive. */
     private static String classPath() {
         List<String> libraries = List.of(System.getProperty("java.class.path").split(File.pathSeparator)).stream()
-                .filter(entry -> !entry.contains("ack-recovery-pulsar-admin") && !Files.isDirectory(Path.of(entry)))
+                .filter(entry -> !Path.of(entry).toFile().getName().startsWith("ack-recovery-")
+                        && !Files.isDirectory(Path.of(entry)))
                 .toList();
         return String.join(File.pathSeparator, libraries);
     }

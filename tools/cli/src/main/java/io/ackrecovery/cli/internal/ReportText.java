@@ -2,6 +2,7 @@ package io.ackrecovery.cli.internal;
 
 import io.ackrecovery.cli.Terminal;
 import io.ackrecovery.cli.TerminalText;
+import io.ackrecovery.operations.text.Wrapping;
 import java.io.PrintWriter;
 import java.util.function.UnaryOperator;
 

@@ -1,17 +1,13 @@
 package io.ackrecovery.operations.advice;
 
 import io.ackrecovery.log.LogNaming;
+import io.ackrecovery.operations.text.Shell;
 import io.ackrecovery.store.record.TxnId;
-import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 
 /** Commands of {@code pulsar-admin} that brokers and reports suggest, in ASCII and ready to be pasted into a shell. */
 public final class AdminCommands {
-
-    private static final Pattern PRINTABLE = Pattern.compile("[ -~]*");
-    private static final Pattern NEEDS_NO_QUOTES = Pattern.compile("[\\w:/.%+-]+");
 
     private AdminCommands() {}
 
@@ -23,19 +19,19 @@ public final class AdminCommands {
 
     /** A command whose last argument is a topic, such as {@code topics unload}. */
     public static String onTopic(String command, String topic) {
-        return program(topic) + " " + command + " " + quoted(topic);
+        return program(topic) + " " + command + " " + Shell.word(topic);
     }
 
     /** A command of the plug-in for the recovery of one subscription, such as {@code retry}. */
     public static String onSubscription(String command, String topic, String subscription) {
-        return program(topic + subscription) + " ack-recovery " + command + " --topic " + quoted(topic)
+        return program(topic + subscription) + " ack-recovery " + command + " --topic " + Shell.word(topic)
                 + option("--subscription", subscription);
     }
 
     /** A command of Pulsar for a subscription or replicator. The options must need no quotes. */
     public static String onCursor(String command, String topic, String cursor, String options) {
         return program(topic + cursor) + " " + command + option("--subscription", cursor) + " " + options + " "
-                + quoted(topic);
+                + Shell.word(topic);
     }
 
     /** Previews the repair after these bookies have lost their data. */
@@ -47,7 +43,7 @@ public final class AdminCommands {
     private static String option(String name, String value) {
         // As a word of its own, such a value would be taken for an option or a file of arguments.
         String separator = value.startsWith("-") || value.startsWith("@") ? "=" : " ";
-        return " " + name + separator + quoted(value);
+        return " " + name + separator + Shell.word(value);
     }
 
     /** Skips the lost data at which the recovery of a subscription stops. */
@@ -68,21 +64,6 @@ public final class AdminCommands {
 
     /** Java decodes its arguments by the locale. */
     private static String program(String names) {
-        return PRINTABLE.matcher(names).matches() ? "pulsar-admin" : "LC_ALL=C.UTF-8 pulsar-admin";
-    }
-
-    /** Returns printable ASCII, which any terminal and clipboard keep intact. */
-    private static String quoted(String word) {
-        if (PRINTABLE.matcher(word).matches()) {
-            return NEEDS_NO_QUOTES.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'";
-        }
-        StringBuilder octal = new StringBuilder();
-        for (byte each : word.getBytes(StandardCharsets.UTF_8)) {
-            boolean plain =
-                    each > 0 && (Character.isLetterOrDigit(each) || !octal.isEmpty() && "-_.:/ ".indexOf(each) >= 0);
-            octal.append(plain ? Character.toString(each) : "\\%03o".formatted(each & 0xff));
-        }
-        // Every shell knows the second form, but it drops line breaks at the end.
-        return word.endsWith("\n") ? "$'" + octal + "'" : "\"$(printf '" + octal + "')\"";
+        return Shell.isPrintable(names) ? "pulsar-admin" : "LC_ALL=C.UTF-8 pulsar-admin";
     }
 }

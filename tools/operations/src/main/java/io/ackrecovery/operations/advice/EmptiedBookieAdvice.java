@@ -2,6 +2,7 @@ package io.ackrecovery.operations.advice;
 
 import io.ackrecovery.operations.advice.Advice.Step;
 import io.ackrecovery.operations.bookies.EmptiedBookies;
+import io.ackrecovery.operations.text.Shell;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -33,10 +34,6 @@ public record EmptiedBookieAdvice(EmptiedBookies found) {
         return lines;
     }
 
-    private static String quoted(String ids) {
-        return ids.matches("[\\w.:,-]+") ? ids : "'" + ids.replace("'", "'\\''") + "'";
-    }
-
     private static void name(String label, List<String> ledgers, List<String> lines) {
         ledgers.stream().limit(MAX_NAMED).forEach(ledger -> lines.add(label + ": " + ledger));
         if (ledgers.size() > MAX_NAMED) {
@@ -49,7 +46,7 @@ public record EmptiedBookieAdvice(EmptiedBookies found) {
         boolean mayHaveLost = found.withoutCopy() > 0 || found.bookies().size() > 1;
         // A bookie with the data integrity check can have lost only one directory, and hold the last copy of an entry.
         List<String> toStop = mayHaveLost ? found.unprotected() : found.bookies();
-        String ids = quoted(String.join(",", toStop));
+        String ids = Shell.list(toStop);
         List<Step> steps = new ArrayList<>();
         if (mayHaveLost) {
             steps.add(Step.of("Check the mounts first: a bookie that has started without its disk looks empty too."

@@ -1,6 +1,7 @@
 package io.ackrecovery.operations.advice;
 
 import io.ackrecovery.operations.advice.Advice.Step;
+import io.ackrecovery.operations.text.Shell;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -149,11 +150,10 @@ public final class RepairAdvice {
                 AdminCommands.onTopic("ack-recovery diagnose", topic));
     }
 
-    /** @param bookies ids that need no quotes in a shell */
     public static Step toCopyTheRest(Collection<String> bookies, boolean isAllRepaired) {
         return new Step(
                 BookieAdvice.AFTER_REPAIR,
                 isAllRepaired ? List.of() : List.of("Repair all namespaces first."),
-                BookieAdvice.RECOVER + String.join(",", bookies));
+                BookieAdvice.RECOVER + Shell.list(bookies));
     }
 }

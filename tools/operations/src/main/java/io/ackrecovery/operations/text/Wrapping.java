@@ -1,12 +1,12 @@
-package io.ackrecovery.cli.internal;
+package io.ackrecovery.operations.text;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Breaks text between words. The extension of pulsar-admin has the same rule, and can share no library with us. */
-final class Wrapping {
+/** Breaks text between words. */
+public final class Wrapping {
 
     /** A word, or a command within a sentence: in quotes, or up to the end of its clause. */
     private static final Pattern UNBROKEN = Pattern.compile(
@@ -15,7 +15,7 @@ final class Wrapping {
     private Wrapping() {}
 
     /** The first line begins with the lead, and the others with the indent. What cannot be broken exceeds the width. */
-    static List<String> lines(String lead, int indent, String text, int width) {
+    public static List<String> lines(String lead, int indent, String text, int width) {
         List<String> lines = new ArrayList<>();
         StringBuilder line = new StringBuilder(lead);
         for (Matcher part = UNBROKEN.matcher(text); part.find(); ) {
