@@ -25,15 +25,6 @@ public record PendingAckRecovery(String logName, PendingAckTarget target, Approv
         this(logName, target, ApprovedGaps.NONE);
     }
 
-    /**
-     * @param none pass nothing; without this parameter, a lambda as the target would match two constructors
-     * @deprecated pass a {@link PendingAckTarget}
-     */
-    @Deprecated
-    public PendingAckRecovery(String logName, ReplayTarget target, Void... none) {
-        this(logName, PendingAckStore.adapt(target));
-    }
-
     @Override
     public RecordHandler<?> records(StoreSettings settings) {
         return new PendingAckHandler(target, new TrimIndex(settings.trimIndexSize()));

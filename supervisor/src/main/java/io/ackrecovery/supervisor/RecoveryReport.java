@@ -76,15 +76,9 @@ public sealed interface RecoveryReport {
             boolean approved,
             Set<String> storage)
             implements RecoveryReport {
-        /** Creates a report of a failure that does not name its storage. */
-        public Failed(
-                String id, int attempt, Throwable cause, boolean progressed, boolean skippable, boolean approved) {
-            this(id, attempt, cause, progressed, skippable, approved, Set.of());
-        }
-
-        /** Creates a report of a failure whose skip was not approved earlier. */
+        /** Creates a report of a failure that does not name its storage, and whose skip was not approved earlier. */
         public Failed(String id, int attempt, Throwable cause, boolean progressed, boolean skippable) {
-            this(id, attempt, cause, progressed, skippable, false);
+            this(id, attempt, cause, progressed, skippable, false, Set.of());
         }
 
         public Failed {

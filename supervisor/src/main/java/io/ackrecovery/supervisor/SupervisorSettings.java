@@ -44,34 +44,6 @@ public record SupervisorSettings(
                 paceRetries);
     }
 
-    /** Without {@code pace-retries}. */
-    public SupervisorSettings(
-            int maxPermits,
-            int maxRetryPermits,
-            Duration stalledAfter,
-            int maxRecoveries,
-            int maxGaps,
-            Pacing pacing,
-            Duration housekeepingInterval,
-            Duration closeTimeout,
-            int statusPageSize,
-            int warningsPerSecond,
-            OutageSettings outage) {
-        this(
-                maxPermits,
-                maxRetryPermits,
-                stalledAfter,
-                maxRecoveries,
-                maxGaps,
-                pacing,
-                housekeepingInterval,
-                closeTimeout,
-                statusPageSize,
-                warningsPerSecond,
-                outage,
-                false);
-    }
-
     /**
      * Reads {@code ack-recovery.supervisor}.
      *

@@ -10,6 +10,7 @@ import io.ackrecovery.supervisor.policy.Verdict;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,7 +98,7 @@ class FailureTest {
 
     private static Failure failure(FailurePolicy policy, boolean isPositionKnown) {
         return Failure.reported(
-                new RecoveryReport.Failed("a", 1, new Wrapper("failed", isPositionKnown), false, true, true),
+                new RecoveryReport.Failed("a", 1, new Wrapper("failed", isPositionKnown), false, true, true, Set.of()),
                 false,
                 policy);
     }

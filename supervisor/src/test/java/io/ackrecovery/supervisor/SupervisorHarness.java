@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.testkit.typed.Effect;
@@ -153,7 +154,7 @@ public final class SupervisorHarness {
     }
 
     void failApproved(String id, int attempt, Throwable cause) {
-        report(new RecoveryReport.Failed(id, attempt, cause, false, true, true));
+        report(new RecoveryReport.Failed(id, attempt, cause, false, true, true, Set.of()));
     }
 
     /** Reports that the log is open. */

@@ -1,7 +1,6 @@
 package io.ackrecovery.pulsar.checkpoint;
 
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.store.checkpoint.AppendGate;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;

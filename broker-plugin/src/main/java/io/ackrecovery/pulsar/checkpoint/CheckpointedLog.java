@@ -1,7 +1,6 @@
 package io.ackrecovery.pulsar.checkpoint;
 
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.store.checkpoint.AppendGate;
 import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.TopicPosition;
 import io.ackrecovery.store.record.TxnId;

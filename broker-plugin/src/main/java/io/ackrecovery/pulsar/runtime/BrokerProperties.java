@@ -43,7 +43,6 @@ final class BrokerProperties {
         // The port of a node is no setting of a broker, even if the command line is on its class path.
         this.reference = defaults.withOnlyPath(ROOT).withoutPath("ack-recovery.http");
         this.warnings = warnings;
-        GivenSettings.formerKeys().forEach(key -> keysByLetters.put(letters(key), key));
         reference.entrySet().forEach(setting -> {
             keysByLetters.put(letters(setting.getKey()), setting.getKey());
             names.add(SettingsBinder.camelCase(setting.getKey()));
@@ -78,7 +77,7 @@ final class BrokerProperties {
         Map<String, String> written = namesByKey(brokerConf);
         Map<String, ConfigValue> given = new HashMap<>();
         written.forEach((key, name) -> {
-            if (reference.hasPath(key) && !names.contains(name)) {
+            if (!names.contains(name)) {
                 warnings.accept(name + " is read as " + SettingsBinder.camelCase(key) + "; use that name");
             }
             given.put(

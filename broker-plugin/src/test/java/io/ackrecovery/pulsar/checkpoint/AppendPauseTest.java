@@ -2,7 +2,6 @@ package io.ackrecovery.pulsar.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ackrecovery.store.checkpoint.AppendGate;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

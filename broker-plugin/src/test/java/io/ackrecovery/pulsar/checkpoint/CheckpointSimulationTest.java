@@ -42,7 +42,7 @@ class CheckpointSimulationTest {
 
     static Stream<Mutation> mutations() {
         return Stream.of(
-                Mutation.inStore("checkpoint/AppendGate", "do not hold appends", "if (holding) {", "if (false) {"),
+                in("AppendGate", "do not hold appends", "if (holding) {", "if (false) {"),
                 in("AppendPause", "write after the pause has ended", "current != quiet", "false"),
                 in(
                         "CheckpointAttempt",

@@ -1,12 +1,11 @@
 package io.ackrecovery.pulsar.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -99,33 +98,20 @@ class BrokerPropertiesTest {
 
     @Test
     void theDocumentedNameWins() throws IOException {
-        BrokerSettings settings =
-                read("ackRecovery.api.maxScan=1\nackRecoveryApiMaxScan=2\nackRecovery.http.maxScan=3");
+        BrokerSettings settings = read("ackRecovery.api.maxScan=1\nackRecoveryApiMaxScan=2");
 
         assertThat(settings.admin().maxScan()).isEqualTo(2);
         assertThat(warnings)
-                .containsExactly(
-                        "ackRecovery.api.maxScan is ignored, because ackRecoveryApiMaxScan is set",
-                        "ackRecovery.http.maxScan is ignored, because ackRecoveryApiMaxScan is set");
+                .containsExactly("ackRecovery.api.maxScan is ignored, because ackRecoveryApiMaxScan is set");
     }
 
-    @Test
-    void readsEveryFormerSettingWithOneWarningAndNoSecret() throws IOException {
-        List<String> former = Files.readAllLines(Path.of("src/test/resources/former-broker.conf"));
-
-        BrokerSettings settings = read(String.join("\n", former) + """
-
-                ackRecovery.http.token=hush-hush-hush-hush
-                ackRecovery.http.maxConnections=5
-                ackRecovery.cluster.maxStartsPerSecond=6
-                """);
-
-        assertThat(settings.admin().maxRequests()).isEqualTo(5);
-        assertThat(settings.cluster().governor().maxRetriesPerSecond()).isEqualTo(6);
-        assertThat(warnings)
-                .hasSize(former.size() - 1)
-                .anyMatch(line -> line.matches("ackRecovery.http.port no longer has an effect.*additionalServlets.*"))
-                .noneMatch(line -> line.contains("hush"));
+    @ParameterizedTest
+    @ValueSource(strings = {"ackRecoveryHttpToken", "ackRecovery.http.token"})
+    void refusesASettingOfANodeWithoutShowingItsValue(String name) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> read(name + "=hush-hush-hush-hush"))
+                .withMessageContaining(name + " is not a setting")
+                .withMessageNotContaining("hush");
     }
 
     @Test

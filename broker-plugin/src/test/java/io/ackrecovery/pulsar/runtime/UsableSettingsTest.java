@@ -56,7 +56,7 @@ class UsableSettingsTest {
         "ackRecoveryClusterTlsKeystor, /keys, false",
         "ackRecoveryStoreOpenTimeout, soon, false",
         "ack-recovery.store.open-timeout, soon, false",
-        "ackRecoveryHttpMaxConnections, many, false",
+        "ackRecoveryApiMaxRequests, many, false",
         "ackRecoveryLogReplayBytes, 64, false",
         "ackRecoveryAccessReads, any-roll, false",
         "ackRecoveryCheckpointMaxHold, 1h, false",

@@ -136,17 +136,15 @@ class BrokerStartIT {
     }
 
     @Test
-    void theFormerSettingsAndPathsWork() throws Exception {
+    void otherSpellingsOfNamesAndValuesWork() throws Exception {
         List<String> lines = new ArrayList<>(linesOfTheManual());
-        lines.addAll(Files.readAllLines(Path.of("../../broker-plugin/src/test/resources/former-broker.conf")));
         lines.addAll(List.of(
                 "ackRecovery.supervisor.maxPermits=7",
-                "ackRecovery.http.enabled=true",
                 "ackRecoveryLogBatchReads=True",
                 "ackRecoverySupervisorStalledAfter="));
         install(lines);
         HttpRequest stopped = HttpRequest.newBuilder(URI.create(
-                        "http://127.0.0.1:" + webPort + "/admin/v3/ack-recovery/api/v1/stores?phase=stopped"))
+                        "http://127.0.0.1:" + webPort + "/admin/v3/ack-recovery/api/v1/recoveries?phase=stopped"))
                 .header("Authorization", "Bearer " + Roles.token(Roles.READER))
                 .build();
 
@@ -155,12 +153,12 @@ class BrokerStartIT {
             assertThatThrownBy(this::subscribe).hasMessageContaining("ledger");
 
             assertThat(count(broker, "Ack Recovery is active: maxPermits=7 ")).isEqualTo(1);
-            assertThat(count(broker, "ackRecovery.http.port no longer has an effect"))
+            assertThat(count(broker, "ackRecovery.supervisor.maxPermits is read as"))
                     .isEqualTo(1);
             assertThat(HttpClient.newHttpClient()
                             .send(stopped, BodyHandlers.ofString())
                             .body())
-                    .contains("\"stores\":[{\"id\":\"public/default/persistent/damaged-");
+                    .contains("\"recoveries\":[{\"id\":\"public/default/persistent/damaged-");
             broker.signal("TERM");
             broker.awaitExit();
         }

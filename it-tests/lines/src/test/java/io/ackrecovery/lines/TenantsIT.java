@@ -231,7 +231,6 @@ class TenantsIT {
     @ValueSource(
             strings = {
                 "recoveries",
-                "stores",
                 "recoveries?scope=brokers&query=bank",
                 "recoveries?namespace=bank",
                 "recoveries?namespace=missing/app",

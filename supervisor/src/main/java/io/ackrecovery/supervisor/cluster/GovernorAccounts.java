@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * node. Not thread-safe; the caller passes the time.
  *
  * <p>That holds for nodes with fixed limits. The others use only {@link NodeLease#start}, which needs no accounts. A
- * lease has both, because nodes up to release 1.3.0 always have fixed limits.
+ * lease has both, because each node has its own {@code fixed-limits}.
  */
 final class GovernorAccounts {
     /** The retries that a cluster starts with: what three stock brokers with eight replay threads read at once. */

@@ -37,28 +37,6 @@ public record GovernorSettings(
                 "ack-recovery.cluster.lease-term", leaseTerm, reportInterval.multipliedBy(6), Duration.ofHours(1));
     }
 
-    /** With fixed limits. */
-    public GovernorSettings(
-            int maxAttempts,
-            int maxRetriesPerSecond,
-            int fallbackPermits,
-            Duration leaseTerm,
-            Duration attemptLimit,
-            Duration rememberFor,
-            Duration reportInterval,
-            ClusterOutageSettings outage) {
-        this(
-                maxAttempts,
-                maxRetriesPerSecond,
-                fallbackPermits,
-                leaseTerm,
-                attemptLimit,
-                rememberFor,
-                reportInterval,
-                outage,
-                true);
-    }
-
     /** Starts per second are shared in proportion to the permits, which keeps their sum below {@code max-retries-per-second}. */
     double retriesPerSecond(int permits) {
         return (double) permits * maxRetriesPerSecond / maxAttempts;

@@ -15,7 +15,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
  * @param retries concurrent attempts of recoveries that have failed, in addition
  * @param retriesPerSecond retries that may start per second
  * @param outage whether the governor has detected an outage
- * @param start the retries that a node without fixed limits starts with, instead of the limits above; 0 from an older governor
+ * @param start the retries that a node without fixed limits starts with, instead of the limits above
  */
 record NodeLease(
         String node,

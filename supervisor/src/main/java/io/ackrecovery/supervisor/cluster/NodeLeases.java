@@ -56,7 +56,7 @@ final class NodeLeases {
         lastGrant = lease.grant();
         outage = lease.outage();
         if (!fixedLimits) {
-            int start = lease.start() > 0 ? lease.start() : Math.max(1, lease.retries());
+            int start = Math.max(1, lease.start());
             return new PermitLease(PermitShare.unpaced(0), PermitShare.unpaced(start), sent + term, attemptLimit, true);
         }
         return new PermitLease(

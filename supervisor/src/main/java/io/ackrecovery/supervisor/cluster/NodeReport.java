@@ -43,7 +43,7 @@ record NodeReport(
      * @param heardOf recoveries with any result within the window
      * @param failures retries that failed and are retried again, since the supervisor started
      * @param successes retries that made progress, since the supervisor started
-     * @param returns how often awaited storage has returned, since the supervisor started; 0 from an older node
+     * @param returns how often awaited storage has returned, since the supervisor started
      */
     record Outcomes(
             int failing,

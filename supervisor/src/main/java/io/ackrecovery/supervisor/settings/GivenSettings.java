@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
@@ -19,7 +20,7 @@ import java.util.stream.Collectors;
 
 /**
  * Prepares settings as people write them for {@link SettingsBinder}. Letter case, quotes and spaces do not matter in
- * values other than texts, an empty value means the default, and former keys are translated.
+ * values other than texts, and an empty value means the default.
  *
  * @param reference the default of each setting, which shows its type
  * @param naming turns a key into its name in messages
@@ -33,15 +34,12 @@ public record GivenSettings(Config reference, UnaryOperator<String> naming, Cons
     private static final Pattern QUOTED = Pattern.compile("^([\"'])(.*)\\1$");
 
     private static final int KIB = 1024;
+    private static final String MAX_ATTEMPTS = "ack-recovery.cluster.max-attempts";
+    private static final String FALLBACK_PERMITS = "ack-recovery.cluster.fallback-permits";
 
     /** With a few bytes, these only make replays slow. */
     private static final Set<String> WORK_AT_ANY_SIZE =
             Set.of("ack-recovery.log.pipeline-bytes", "ack-recovery.store.max-batch-bytes");
-
-    /** The keys that an earlier version had. {@link #clean} accepts them. */
-    public static Set<String> formerKeys() {
-        return LegacySettings.keys();
-    }
 
     /**
      * Unknown keys and invalid values are kept, for the caller to reject.
@@ -49,15 +47,28 @@ public record GivenSettings(Config reference, UnaryOperator<String> naming, Cons
      * @throws IllegalArgumentException for a size without a unit that is too small to work
      */
     public Config clean(Map<String, ConfigValue> given) {
-        LegacySettings legacy = new LegacySettings(reference, naming, warnings);
         Config clean = ConfigFactory.empty();
-        for (Map.Entry<String, ConfigValue> setting : legacy.translate(given).entrySet()) {
+        for (Map.Entry<String, ConfigValue> setting : new TreeMap<>(given).entrySet()) {
             Optional<ConfigValue> value = clean(setting.getKey(), setting.getValue());
             if (value.isPresent()) {
                 clean = clean.withValue(setting.getKey(), value.get());
             }
         }
-        return legacy.withFormerDefaults(clean);
+        return withFittingFallback(clean);
+    }
+
+    /** A max-attempts below the default of fallback-permits is valid by itself, although it bounds that setting. */
+    private Config withFittingFallback(Config given) {
+        if (!given.hasPath(MAX_ATTEMPTS) || given.hasPath(FALLBACK_PERMITS)) {
+            return given;
+        }
+        String attempts = given.getValue(MAX_ATTEMPTS).unwrapped().toString();
+        if (!attempts.matches("[1-9]") || Integer.parseInt(attempts) >= reference.getInt(FALLBACK_PERMITS)) {
+            return given;
+        }
+        warnings.accept("%s is 1 instead of its default, which is above %s"
+                .formatted(naming.apply(FALLBACK_PERMITS), naming.apply(MAX_ATTEMPTS)));
+        return given.withValue(FALLBACK_PERMITS, ConfigValueFactory.fromAnyRef(1));
     }
 
     private Optional<ConfigValue> clean(String key, ConfigValue value) {

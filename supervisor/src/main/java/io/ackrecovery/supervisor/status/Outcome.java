@@ -4,22 +4,19 @@ import io.ackrecovery.supervisor.RecoverySupervisor;
 import java.util.List;
 
 /** The final reply to a {@link RecoverySupervisor.Recover}. */
-@SuppressWarnings("deprecation") // Programs can still receive an outcome as its former type.
-public sealed interface Outcome extends io.ackrecovery.supervisor.Outcome {
+public sealed interface Outcome {
 
-    @Override
     String id();
 
     /** All entries were applied. */
-    record Complete(String id, Progress progress) implements Outcome, io.ackrecovery.supervisor.Outcome.Complete {}
+    record Complete(String id, Progress progress) implements Outcome {}
 
     /**
      * The recovery ended with data missing: gaps were skipped, or {@code cause} ended the replay early.
      *
      * @param cause why the replay ended early; null if it reached the end and only skipped gaps
      */
-    record Partial(String id, Progress progress, List<Gap> gaps, Throwable cause)
-            implements Outcome, io.ackrecovery.supervisor.Outcome.Partial {
+    record Partial(String id, Progress progress, List<Gap> gaps, Throwable cause) implements Outcome {
         public Partial {
             gaps = List.copyOf(gaps);
         }
@@ -30,16 +27,15 @@ public sealed interface Outcome extends io.ackrecovery.supervisor.Outcome {
      * without a row is a {@code ReplayTargetFailed} around it. Until the recovery is closed, it can be continued with
      * Retry or Skip, unless the state of its target is unknown.
      */
-    record Stopped(String id, Progress progress, List<Gap> gaps, Throwable cause)
-            implements Outcome, io.ackrecovery.supervisor.Outcome.Stopped {
+    record Stopped(String id, Progress progress, List<Gap> gaps, Throwable cause) implements Outcome {
         public Stopped {
             gaps = List.copyOf(gaps);
         }
     }
 
     /** The recovery was closed before it ended. */
-    record Closed(String id) implements Outcome, io.ackrecovery.supervisor.Outcome.Closed {}
+    record Closed(String id) implements Outcome {}
 
     /** The recovery was not started: a limit was reached, the id is in use, or the supervisor is closing. */
-    record Refused(String id, String reason) implements Outcome, io.ackrecovery.supervisor.Outcome.Refused {}
+    record Refused(String id, String reason) implements Outcome {}
 }

@@ -349,7 +349,7 @@ class GovernorAccountsTest {
     }
 
     @Test
-    void anOlderGovernorCannotStopTheRetriesOfANodeWithoutFixedLimits() {
+    void noLeaseStopsTheRetriesOfANodeWithoutFixedLimits() {
         NodeLeases node = new NodeLeases("a", TestSettings.governor(""), () -> 0);
         long report = node.report("a", null, OUTAGE, List.of()).number();
         PermitLease lease = node.accept(new NodeLease("a", 1, 1, 1, report, 4, 0, 0.2, true, 0));

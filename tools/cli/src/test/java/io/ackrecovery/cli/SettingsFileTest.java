@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.ackrecovery.admin.AdminSettings;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -76,22 +75,6 @@ class SettingsFileTest {
         assertThatThrownBy(() -> load("include \"my.conf\""))
                 .isInstanceOf(CommandFailed.class)
                 .hasMessageContaining("cycle");
-    }
-
-    @Test
-    void readsEveryFormerSetting() {
-        Config loaded = Settings.load(
-                Path.of("src/test/resources/former-settings.conf"),
-                List.of("ack-recovery.http.max-scan=7"),
-                ConfigFactory.empty());
-
-        assertThat(AdminSettings.create(loaded).maxScan()).isEqualTo(7);
-        assertThat(Settings.cluster(loaded).governor().fallbackPermits()).isEqualTo(1);
-        assertThat(loaded.getInt("ack-recovery.http.max-connections")).isEqualTo(256);
-        assertThat(warnings.lines())
-                .hasSize(18)
-                .contains(
-                        "Check this setting: ack-recovery.http.max-scan is deprecated; use ack-recovery.api.max-scan");
     }
 
     @ParameterizedTest

@@ -58,9 +58,7 @@ class SimulateTest {
                         "secondsToRecover",
                         "reappliedEntries",
                         "blockedBystanders",
-                        "brokenInvariants",
-                        "mostFailedOfOneStore",
-                        "recoveredStores");
+                        "brokenInvariants");
     }
 
     @Test

@@ -15,12 +15,6 @@ public sealed interface Disaster {
     /** A disaster that affects one log. */
     sealed interface OfLog extends Disaster {
         int log();
-
-        /** @deprecated use {@link #log} */
-        @Deprecated
-        default int store() {
-            return log();
-        }
     }
 
     /** When it begins. */
@@ -245,8 +239,4 @@ public sealed interface Disaster {
 
     /** An operator sends a command. */
     record OperatorCommand(int log, Command command, Duration at) implements OfLog {}
-
-    /** @deprecated use {@link OperatorCommand}, by which a scenario replaces it */
-    @Deprecated
-    record Ordered(int store, Command command, Duration at) implements Disaster {}
 }

@@ -59,10 +59,6 @@ public record Scenario(
     /** The time that {@link #outage} allows for recovery after the outage. */
     public static final Duration RECOVERY_LIMIT = Duration.ofMinutes(20);
 
-    /** @deprecated use {@link #RECOVERY_LIMIT} */
-    @Deprecated
-    public static final Duration PATIENCE = RECOVERY_LIMIT;
-
     /** When the bookies of {@link #outage} fail: most logs are open by then, and few have been read. */
     public static final Duration OUTAGE_BEGINS = Duration.ofMillis(10);
 
@@ -86,101 +82,10 @@ public record Scenario(
         if (ledgers > entries) {
             throw new IllegalArgumentException("ledgers must be at most entries = " + entries + ": " + ledgers);
         }
-        disasters = List.copyOf(disasters).stream().map(Scenario::current).toList();
+        disasters = List.copyOf(disasters);
         for (Disaster disaster : disasters) {
             requireTargetExists(disaster, logs, nodes, bookies);
         }
-    }
-
-    /** A scenario with a time limit of your own. */
-    public Scenario(
-            long seed,
-            Policy policy,
-            int logs,
-            int entries,
-            int ledgers,
-            int nodes,
-            int bookies,
-            Config settings,
-            Duration until,
-            int skipEvery,
-            List<Disaster> disasters,
-            Optional<FailurePolicy> ownPolicy,
-            Optional<Workload> workload) {
-        this(
-                seed, policy, logs, entries, ledgers, nodes, bookies, settings, until, skipEvery, disasters, ownPolicy,
-                workload, false);
-    }
-
-    /** A scenario with pending-ack records. */
-    public Scenario(
-            long seed,
-            Policy policy,
-            int logs,
-            int entries,
-            int ledgers,
-            int nodes,
-            int bookies,
-            Config settings,
-            Duration until,
-            int skipEvery,
-            List<Disaster> disasters,
-            Optional<FailurePolicy> ownPolicy) {
-        this(
-                seed,
-                policy,
-                logs,
-                entries,
-                ledgers,
-                nodes,
-                bookies,
-                settings,
-                until,
-                skipEvery,
-                disasters,
-                ownPolicy,
-                Optional.empty());
-    }
-
-    /** A scenario with the failure policy of {@code policy}. */
-    public Scenario(
-            long seed,
-            Policy policy,
-            int logs,
-            int entries,
-            int ledgers,
-            int nodes,
-            int bookies,
-            Config settings,
-            Duration until,
-            int skipEvery,
-            List<Disaster> disasters) {
-        this(
-                seed,
-                policy,
-                logs,
-                entries,
-                ledgers,
-                nodes,
-                bookies,
-                settings,
-                until,
-                skipEvery,
-                disasters,
-                Optional.empty());
-    }
-
-    @SuppressWarnings("deprecation")
-    private static Disaster current(Disaster disaster) {
-        return disaster instanceof Disaster.Ordered former
-                ? new Disaster.OperatorCommand(former.store(), former.command(), former.at())
-                : disaster;
-    }
-
-    /** @deprecated use {@link #logs()} */
-    @Deprecated
-    public int stores() {
-        return logs;
     }
 
     private static void requireTargetExists(Disaster disaster, int logs, int nodes, int bookies) {

@@ -56,38 +56,6 @@ public record SimulationResult(
         failedAssertions = Collections.unmodifiableMap(new TreeMap<>(failedAssertions));
     }
 
-    /** A result without unfired disasters and failed assertions. */
-    public SimulationResult(
-            Scenario scenario,
-            Breach breach,
-            Set<String> broken,
-            Figures figures,
-            boolean finished,
-            Duration ended,
-            long steps,
-            long events,
-            String traceHash,
-            Map<Integer, Outcome> outcomes,
-            Map<Class<?>, Integer> decisions) {
-        this(
-                scenario, breach, broken, figures, finished, ended, steps, events, traceHash, outcomes, decisions,
-                List.of(), Map.of());
-    }
-
-    /** A result without outcomes and decisions. */
-    public SimulationResult(
-            Scenario scenario,
-            Breach breach,
-            Set<String> broken,
-            Figures figures,
-            boolean finished,
-            Duration ended,
-            long steps,
-            long events,
-            String traceHash) {
-        this(scenario, breach, broken, figures, finished, ended, steps, events, traceHash, Map.of(), Map.of());
-    }
-
     /** How often the row for exactly this class has decided; 0 if there is no such row. */
     public int decisionsOf(Class<? extends Throwable> row) {
         return decisions.getOrDefault(row, 0);
@@ -236,11 +204,5 @@ public record SimulationResult(
                 decisions,
                 unfired,
                 failedAssertions.toString());
-    }
-
-    /** @deprecated use {@link #finished} */
-    @Deprecated
-    public boolean atRest() {
-        return finished;
     }
 }

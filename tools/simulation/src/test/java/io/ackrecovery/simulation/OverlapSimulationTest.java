@@ -93,13 +93,12 @@ class OverlapSimulationTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation")
     void thePairsCoverEveryKind() {
         List<Disaster> all = new ArrayList<>(mild(ZERO));
         severe(ZERO, LONG).forEach(all::addAll);
         assertThat(Stream.of(Disaster.class.getClasses()).filter(Class::isRecord))
                 .filteredOn(kind -> all.stream().noneMatch(kind::isInstance))
-                .containsExactly(Disaster.Ordered.class);
+                .isEmpty();
     }
 
     @Test

@@ -88,11 +88,10 @@ class VerifySimulationTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation")
     void thePairsCoverEveryKind() {
         assertThat(Stream.of(Disaster.class.getClasses()).filter(Class::isRecord))
                 .filteredOn(kind -> pairs().noneMatch(pair -> kind.isInstance(pair.get()[0])))
-                .containsExactly(Disaster.Ordered.class);
+                .isEmpty();
     }
 
     @Test

@@ -68,7 +68,16 @@ class DiagnosedCautionsTest {
     @CsvFileSource(files = ENDS)
     void thePulsarClusterShowsThoseThatLast(String end, String facts, String cautions) {
         HangingReport.Hanging hanging = new HangingReport.Hanging(
-                "(0,900)", "overdue", 0, null, List.of(), List.of(), List.of(facts.split(" ", -1)), "");
+                "(0,900)",
+                "overdue",
+                0,
+                null,
+                List.of(),
+                List.of(),
+                List.of(facts.split(" ", -1)),
+                "",
+                "undecided",
+                List.of());
         BrokerFacts.Transactions transactions = new BrokerFacts.Transactions(
                 2,
                 true,

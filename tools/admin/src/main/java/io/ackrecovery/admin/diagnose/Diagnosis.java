@@ -39,37 +39,7 @@ public record Diagnosis(
             @Nullable String endsAt,
             List<Step> steps,
             String scope,
-            int count) {
-
-        /** A finding about the partitions of a topic. */
-        public Finding(
-                String cause,
-                List<String> topics,
-                @Nullable String subscription,
-                @Nullable String transaction,
-                String summary,
-                List<String> details,
-                @Nullable String since,
-                @Nullable Long entries,
-                @Nullable Boolean endsByItself,
-                @Nullable String endsAt,
-                List<Step> steps) {
-            this(
-                    cause,
-                    topics,
-                    subscription,
-                    transaction,
-                    summary,
-                    details,
-                    since,
-                    entries,
-                    endsByItself,
-                    endsAt,
-                    steps,
-                    "topic",
-                    topics.size());
-        }
-    }
+            int count) {}
 
     /**
      * What an operator can do. The steps of a finding can be alternatives.

@@ -19,37 +19,4 @@ public record EndPreview(
         List<String> notes,
         List<String> facts,
         boolean ownsCoordinator,
-        boolean coordinatorUnloaded) {
-
-    /** A preview without facts. */
-    public EndPreview(
-            String broker,
-            String transaction,
-            String coordinator,
-            @Nullable String decision,
-            List<Participant> participants,
-            List<String> examinedTopics,
-            List<String> missingTopics,
-            List<Participant> notRecovered,
-            List<String> mayHaveCommitted,
-            List<Participant> abortedIn,
-            List<String> obstacles,
-            List<String> notes) {
-        this(
-                broker,
-                transaction,
-                coordinator,
-                decision,
-                participants,
-                examinedTopics,
-                missingTopics,
-                notRecovered,
-                mayHaveCommitted,
-                abortedIn,
-                obstacles,
-                notes,
-                List.of(),
-                false,
-                false);
-    }
-}
+        boolean coordinatorUnloaded) {}

@@ -45,42 +45,7 @@ public record HangingReport(
             List<String> facts,
             String reason,
             String outcome,
-            List<String> warnings) {
-
-        /** A finding without a conflict or warnings. */
-        public Hanging(
-                String transaction,
-                String kind,
-                long ageInMillis,
-                @Nullable String decision,
-                List<Participant> participants,
-                List<String> commands,
-                List<String> facts,
-                String reason) {
-            this(
-                    transaction,
-                    kind,
-                    ageInMillis,
-                    decision,
-                    participants,
-                    commands,
-                    facts,
-                    reason,
-                    decision == null ? "undecided" : decision,
-                    List.of());
-        }
-
-        /** A finding without facts. */
-        public Hanging(
-                String transaction,
-                String kind,
-                long ageInMillis,
-                @Nullable String decision,
-                List<Participant> participants,
-                List<String> commands) {
-            this(transaction, kind, ageInMillis, decision, participants, commands, List.of(), "");
-        }
-    }
+            List<String> warnings) {}
 
     /** Old transactions about which their coordinator gave no answer. */
     public record NotKnown(long coordinator, int transactions, String reason) {}

@@ -15,36 +15,6 @@ public record RulingView(
         List<String> evidence,
         boolean idMayBeReused) {
 
-    /** For an id that only one transaction has. */
-    public RulingView(
-            String outcome,
-            @Nullable String decision,
-            String reason,
-            @Nullable String unexamined,
-            boolean needsSearch,
-            End commit,
-            End abort,
-            List<String> evidence) {
-        this(outcome, decision, reason, unexamined, needsSearch, commit, abort, evidence, false);
-    }
-
-    /** With the reason as the only evidence. */
-    public RulingView(
-            String outcome,
-            @Nullable String decision,
-            String reason,
-            @Nullable String unexamined,
-            boolean needsSearch,
-            End commit,
-            End abort) {
-        this(outcome, decision, reason, unexamined, needsSearch, commit, abort, List.of(reason));
-    }
-
     /** What one of the two commands would do. */
-    public record End(@Nullable String refusal, String acknowledgements, String effect, boolean withheld) {
-
-        public End(@Nullable String refusal, String acknowledgements, String effect) {
-            this(refusal, acknowledgements, effect, false);
-        }
-    }
+    public record End(@Nullable String refusal, String acknowledgements, String effect, boolean withheld) {}
 }

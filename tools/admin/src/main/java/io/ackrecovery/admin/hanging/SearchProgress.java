@@ -11,17 +11,4 @@ public record SearchProgress(
         List<Participant> found,
         List<String> unreadable,
         List<String> facts,
-        List<String> withGaps) {
-
-    /** A search that has passed over no gap. */
-    public SearchProgress(
-            boolean done,
-            int logs,
-            int searchedLogs,
-            long entries,
-            List<Participant> found,
-            List<String> unreadable,
-            List<String> facts) {
-        this(done, logs, searchedLogs, entries, found, unreadable, facts, List.of());
-    }
-}
+        List<String> withGaps) {}

@@ -52,40 +52,15 @@ public final class AdminServlet extends GenericServlet {
             AdminContext operations,
             String base,
             Function<HttpServletRequest, Caller> callers) {
-        this(settings, operations, Optional.empty(), base, callers);
-    }
-
-    /** With the hanging transactions of a broker. */
-    public AdminServlet(
-            AdminSettings settings,
-            AdminContext operations,
-            Optional<HangingTransactions> hanging,
-            String base,
-            Function<HttpServletRequest, Caller> callers) {
-        this(settings, operations, hanging, Optional.empty(), base, callers);
-    }
-
-    /** With a link to the other brokers. */
-    public AdminServlet(
-            AdminSettings settings,
-            AdminContext operations,
-            Optional<HangingTransactions> hanging,
-            Optional<BrokerLink> link,
-            String base,
-            Function<HttpServletRequest, Caller> callers) {
-        this(settings, operations, hanging, link, Optional.empty(), base, callers);
-    }
-
-    /** With diagnoses, which need the link. */
-    public AdminServlet(
-            AdminSettings settings,
-            AdminContext operations,
-            Optional<HangingTransactions> hanging,
-            Optional<BrokerLink> link,
-            Optional<Diagnoses> diagnoses,
-            String base,
-            Function<HttpServletRequest, Caller> callers) {
-        this(settings, operations, hanging, link, diagnoses, Optional.empty(), base, callers);
+        this(
+                settings,
+                operations,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                base,
+                callers);
     }
 
     /** For the plug-in only, because {@link Repairs} is no API. */

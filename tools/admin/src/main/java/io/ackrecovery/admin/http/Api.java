@@ -13,7 +13,6 @@ import io.ackrecovery.admin.recoveries.Answer;
 import io.ackrecovery.admin.recoveries.Caller.Need;
 import io.ackrecovery.admin.recoveries.CommandAudit;
 import io.ackrecovery.admin.recoveries.HangingRequests;
-import io.ackrecovery.admin.recoveries.LegacyApi;
 import io.ackrecovery.admin.recoveries.LocalRecoveries;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.admin.recoveries.Request;
@@ -34,7 +33,6 @@ final class Api {
     private final Optional<AuthorizedPeers> peers;
     private final Duration answerTimeout;
     private final Duration transactionTimeout;
-    private final LegacyApi legacy = new LegacyApi();
 
     /** Connects the API of this broker with the others; empty outside a broker. */
     interface Connector {
@@ -61,7 +59,7 @@ final class Api {
             Optional<Repairs> repairs,
             Connector connector,
             EventHub events) {
-        brokers = connector.connect(this::route);
+        brokers = connector.connect(this::answer);
         peers = brokers.flatMap(others -> operations.peers().map(port -> new AuthorizedPeers(port, others)));
         AdminContext node = peers.map(others -> others.addTo(operations)).orElse(operations);
         node.peers().ifPresent(others -> others.answer(new LocalRecoveries(node)::answerNode));
@@ -97,10 +95,6 @@ final class Api {
 
     /** Never throws; the stage never fails. */
     CompletionStage<Answer> answer(Request request) {
-        return legacy.answer(request, this::route);
-    }
-
-    private CompletionStage<Answer> route(Request request) {
         try {
             Optional<Forwarding> forwarding = brokers.flatMap(any -> Forwarding.parse(request));
             return route(forwarding.map(Forwarding::request).orElse(request), forwarding);

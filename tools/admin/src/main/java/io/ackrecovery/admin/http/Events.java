@@ -2,7 +2,6 @@ package io.ackrecovery.admin.http;
 
 import io.ackrecovery.admin.SubscriptionNames;
 import io.ackrecovery.admin.recoveries.Json;
-import io.ackrecovery.admin.recoveries.LegacyApi;
 import io.ackrecovery.admin.recoveries.RecoveryView;
 import io.ackrecovery.admin.recoveries.SummaryView;
 import io.ackrecovery.supervisor.status.RecoveryStatus;
@@ -53,7 +52,7 @@ final class Events {
                 closed.add(ids.get(i));
             }
         }
-        return event("changes", LegacyApi.withFormerFields(new Changes(recoveries, closed, SummaryView.of(all))));
+        return event("changes", new Changes(recoveries, closed, SummaryView.of(all)));
     }
 
     static byte[] event(String name, Object data) {

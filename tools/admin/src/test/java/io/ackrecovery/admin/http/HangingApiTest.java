@@ -16,6 +16,7 @@ import io.ackrecovery.admin.internal.AdvisedRuling;
 import io.ackrecovery.admin.recoveries.Answer;
 import io.ackrecovery.admin.recoveries.Json;
 import io.ackrecovery.admin.recoveries.Request;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,8 +35,8 @@ class HangingApiTest {
         Description.assertHasFieldsOf("Participant", Participant.class);
         Description.assertHasFieldsOf("EndPreview", EndPreview.class);
         assertThat(Description.fields("Ruling"))
-                .containsExactlyInAnyOrderElementsOf(() -> Json.tree(
-                                new AdvisedRuling(new RulingView("undecided", null, "", null, false, null, null), null))
+                .containsExactlyInAnyOrderElementsOf(() -> Json.tree(new AdvisedRuling(
+                                new RulingView("undecided", null, "", null, false, null, null, List.of(), false), null))
                         .fieldNames());
         Description.assertHasFieldsOf("Advice", AdvisedRuling.Advice.class);
         Description.assertHasFieldsOf("AdviceEnd", AdvisedRuling.End.class);

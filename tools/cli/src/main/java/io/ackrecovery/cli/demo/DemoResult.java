@@ -1,6 +1,5 @@
 package io.ackrecovery.cli.demo;
 
-import io.ackrecovery.cli.LegacyFields;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,8 +25,7 @@ record DemoResult(
         int failedAttempts,
         int restartedLogs,
         List<String> complaints,
-        List<LogResult> logs)
-        implements LegacyFields.OfDemo {
+        List<LogResult> logs) {
 
     private static final int VERSION = 1;
 

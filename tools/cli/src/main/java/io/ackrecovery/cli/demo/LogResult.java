@@ -1,6 +1,5 @@
 package io.ackrecovery.cli.demo;
 
-import io.ackrecovery.cli.LegacyFields;
 import io.ackrecovery.log.MalformedEntry;
 import io.ackrecovery.supervisor.status.Gap;
 import java.util.HexFormat;
@@ -33,8 +32,7 @@ record LogResult(
         String cause,
         String entryBytes,
         String next,
-        String complaint)
-        implements LegacyFields.OfDemoLog {
+        String complaint) {
 
     static final int MAX_BYTES = 1_024;
 

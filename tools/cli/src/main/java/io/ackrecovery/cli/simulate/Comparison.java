@@ -1,6 +1,5 @@
 package io.ackrecovery.cli.simulate;
 
-import io.ackrecovery.cli.LegacyFields;
 import java.util.List;
 
 /**
@@ -18,8 +17,7 @@ record Comparison(
         long outageSeconds,
         long seed,
         int permitLimit,
-        List<PolicyResult> policies)
-        implements LegacyFields.OfSimulation {
+        List<PolicyResult> policies) {
 
     private static final int VERSION = 1;
 

@@ -1,6 +1,5 @@
 package io.ackrecovery.cli.simulate;
 
-import io.ackrecovery.cli.LegacyFields;
 import io.ackrecovery.simulation.Figures;
 import io.ackrecovery.simulation.Policy;
 import io.ackrecovery.simulation.Scenario;
@@ -31,8 +30,7 @@ record PolicyResult(
         Double secondsToRecover,
         long reappliedEntries,
         int blockedBystanders,
-        List<String> brokenInvariants)
-        implements LegacyFields.OfPolicy {
+        List<String> brokenInvariants) {
 
     private static final double MILLIS = 1_000.0;
 

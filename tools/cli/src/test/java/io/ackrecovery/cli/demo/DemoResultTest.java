@@ -34,11 +34,7 @@ class DemoResultTest {
                         "failedAttempts",
                         "restartedLogs",
                         "complaints",
-                        "logs",
-                        "storeCount",
-                        "entriesPerStore",
-                        "restartedStores",
-                        "stores");
+                        "logs");
         assertThat(document.get("logs").get(0).fieldNames())
                 .toIterable()
                 .containsExactly(
@@ -55,21 +51,10 @@ class DemoResultTest {
                         "cause",
                         "entryBytes",
                         "next",
-                        "complaint",
-                        "fate");
+                        "complaint");
         assertThat(document.get("logs").get(0).get("gaps").get(0).fieldNames())
                 .toIterable()
                 .containsExactly("where", "entries");
-    }
-
-    @Test
-    void jsonHasTheFormerFieldsWithTheirValues() throws Exception {
-        JsonNode document = json(DemoResult.of(WITH_OUTAGE, List.of(healthy(2, "")), 3, null));
-
-        assertThat(document.get("storeCount").asInt()).isEqualTo(5);
-        assertThat(document.get("entriesPerStore").asInt()).isEqualTo(100);
-        assertThat(document.get("restartedStores").asInt()).isEqualTo(1);
-        assertThat(document.at("/stores/0/fate").asText()).isEqualTo("healthy");
     }
 
     @Test

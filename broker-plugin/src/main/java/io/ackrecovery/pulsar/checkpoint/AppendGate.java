@@ -1,4 +1,4 @@
-package io.ackrecovery.store.checkpoint;
+package io.ackrecovery.pulsar.checkpoint;
 
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  *
  * <p>Call {@link #append}, {@link #hold} and {@link #release} on the thread of the owner.
  */
-public final class AppendGate {
+final class AppendGate {
 
     private final Executor owner;
     private final Queue<Runnable> held = new ArrayDeque<>();
@@ -22,7 +22,7 @@ public final class AppendGate {
     private Runnable whenQuiet;
 
     /** @param owner the single thread that appends */
-    public AppendGate(Executor owner) {
+    AppendGate(Executor owner) {
         this.owner = owner;
     }
 
@@ -32,7 +32,7 @@ public final class AppendGate {
      * @param written runs if the append has succeeded, after the callbacks that the owner has added so far
      * @return completes like the append. Callbacks that the owner adds immediately count as processing the result.
      */
-    public CompletableFuture<Void> append(Supplier<CompletionStage<Void>> append, Runnable written) {
+    CompletableFuture<Void> append(Supplier<CompletionStage<Void>> append, Runnable written) {
         CompletableFuture<Void> answer = new CompletableFuture<>();
         synchronized (this) {
             if (holding) {
@@ -78,7 +78,7 @@ public final class AppendGate {
      * @param then runs on the owner's thread when all earlier appends have been processed, and must call {@link #release}; not called after
      *     an earlier release
      */
-    public void hold(Runnable then) {
+    void hold(Runnable then) {
         synchronized (this) {
             holding = true;
             if (unfinished > 0) {
@@ -98,7 +98,7 @@ public final class AppendGate {
     }
 
     /** Starts the appends that were held, in their order. */
-    public void release() {
+    void release() {
         Runnable[] waiting;
         synchronized (this) {
             holding = false;
