@@ -14,9 +14,11 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -88,6 +90,11 @@ public final class CoordinatorTransactions implements RecordHandler<List<Coordin
     private long bytesSinceDeletion;
     private long highestId = -1;
     private OptionalLong highestIdAfterGaps = OptionalLong.empty();
+
+    /** For each ledger, {@link #highestId} after its first record. */
+    private final NavigableMap<Long, Long> highestIdAtStartOf = new TreeMap<>();
+
+    private long currentLedger = -1;
     private long lastDropped = -1;
     private boolean gapsMayReturn;
 
@@ -139,6 +146,10 @@ public final class CoordinatorTransactions implements RecordHandler<List<Coordin
     private void apply(CoordinatorRecord record) {
         long id = record.txnId().leastBits();
         highestId = Math.max(highestId, Math.max(id, record.highestId()));
+        if (record.entry().position().ledgerId() != currentLedger) {
+            currentLedger = record.entry().position().ledgerId();
+            highestIdAtStartOf.put(currentLedger, highestId);
+        }
         if (gaps.isPresent()
                 && highestIdAfterGaps.isEmpty()
                 && !gaps.get().resumeAt().isAfter(record.entry().position())) {
@@ -290,7 +301,13 @@ public final class CoordinatorTransactions implements RecordHandler<List<Coordin
                 .map(end -> new LastGap(end, highestIdAfterGaps))
                 .or(() -> lastDropped < 0
                         ? Optional.empty()
-                        : Optional.of(new LastGap(afterDropped, OptionalLong.empty())));
+                        : Optional.of(new LastGap(afterDropped, highestIdAfter(lastDropped))));
+    }
+
+    private OptionalLong highestIdAfter(long ledger) {
+        return highestIdAtStartOf.tailMap(ledger, false).values().stream()
+                .mapToLong(Long::longValue)
+                .findFirst();
     }
 
     /** Whether part of the log was skipped. */

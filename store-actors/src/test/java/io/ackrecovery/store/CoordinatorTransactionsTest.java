@@ -11,7 +11,10 @@ import io.ackrecovery.store.record.CoordinatorRecord.Status;
 import io.ackrecovery.store.record.TxnId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CoordinatorTransactionsTest {
     /** The cursor has forgotten the deleted records of the first and the last entry, which others still need. */
@@ -81,13 +84,39 @@ class CoordinatorTransactionsTest {
         assertThat(deletedBefore(gap, true, List.of())).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"2, 50", "3, 90", "4, 90", "5,"})
+    void theFirstRecordAfterADroppedLedgerBoundsItsIds(long dropped, Long highest) {
+        CoordinatorTransactions transactions = deletingInto(new ArrayList<>());
+        transactions.apply(List.of(begin(1, 0, 7), begin(3, 0, 50), begin(3, 1, 51), begin(5, 0, 90), begin(5, 1, 91)));
+        transactions.onDropped(dropped);
+
+        assertThat(transactions.lastGap())
+                .contains(new CoordinatorTransactions.LastGap(
+                        new LogPosition(dropped + 1, 0),
+                        highest == null ? OptionalLong.empty() : OptionalLong.of(highest)));
+    }
+
+    private static List<CoordinatorRecord> begin(long ledger, long entryId, long id) {
+        LogEntry entry = new LogEntry(new LogPosition(ledger, entryId), new byte[0]);
+        return List.of(new CoordinatorRecord(entry, 0, 1, new TxnId(0, id), Operation.NEW, null, null, id));
+    }
+
     private static List<LogPosition> deletedBefore(LogGap gap, List<CoordinatorRecord> records) {
         return deletedBefore(gap, false, records);
     }
 
     private static List<LogPosition> deletedBefore(LogGap gap, boolean mayReturn, List<CoordinatorRecord> records) {
         List<LogPosition> deleted = new ArrayList<>();
-        CoordinatorTransactions transactions = new CoordinatorTransactions(new CoordinatorTransactions.Owner() {
+        CoordinatorTransactions transactions = deletingInto(deleted);
+        transactions.onSkipped(gap, mayReturn);
+        transactions.apply(List.of(records));
+        transactions.deleteGaps(transactions.finish());
+        return deleted;
+    }
+
+    private static CoordinatorTransactions deletingInto(List<LogPosition> deleted) {
+        return new CoordinatorTransactions(new CoordinatorTransactions.Owner() {
             @Override
             public boolean isDeleted(CoordinatorRecord record) {
                 return false;
@@ -101,10 +130,6 @@ class CoordinatorTransactionsTest {
                 deleted.add(entry);
             }
         });
-        transactions.onSkipped(gap, mayReturn);
-        transactions.apply(List.of(records));
-        transactions.deleteGaps(transactions.finish());
-        return deleted;
     }
 
     private static List<CoordinatorRecord> entry(int id, Operation operation, Status expected, Status status) {

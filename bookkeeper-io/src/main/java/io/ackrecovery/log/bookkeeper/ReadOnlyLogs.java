@@ -7,7 +7,7 @@ import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.PendingAckLogs;
 import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.log.internal.loss.StoredLosses;
-import io.ackrecovery.log.internal.loss.UsedLedgers;
+import io.ackrecovery.log.internal.loss.UsedLedger;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +68,7 @@ public final class ReadOnlyLogs implements PendingAckLogs {
 
     /** For the logs of a Pulsar cluster, which leave out what a repair has given up. */
     public ReadOnlyLogs(StoredMetadata stored, BatchReads batches, BufferSnapshots snapshots, StoredLosses losses) {
-        this(stored, batches, snapshots, losses::of, new UsedLedgers(losses.store())::of);
+        this(stored, batches, snapshots, losses::of, log -> new UsedLedger(losses.store(), log).read());
     }
 
     private ReadOnlyLogs(

@@ -7,10 +7,10 @@ import io.ackrecovery.log.bookkeeper.FailureContext;
 import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.ManagedLedgerLogs;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.internal.loss.EndRuling;
 import io.ackrecovery.log.internal.loss.EndRuling.Verdict;
 import io.ackrecovery.log.internal.loss.LastLedgerRecovery;
 import io.ackrecovery.log.internal.loss.StoredLosses;
-import io.ackrecovery.log.internal.loss.UsedLedgers;
 import io.ackrecovery.pulsar.logs.BrokerLog;
 import io.ackrecovery.pulsar.logs.LoadRequest;
 import io.ackrecovery.pulsar.logs.LoadRequest.LogOpener;
@@ -26,6 +26,7 @@ import io.ackrecovery.supervisor.policy.Causes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -183,11 +184,16 @@ final class CoordinatorLoadRequest implements LoadRequest {
     /** One managed ledger at a time: each sets the store's transaction number as it opens, however late that is. */
     private CompletionStage<LogParts> open(ManagedLedgerLogs logs, BookKeeper client, Set<Long> abandoned) {
         Object attempt = new Object();
-        return Stages.classified(
-                        new UsedLedgers(broker.getLocalMetadataStore()).of(log), FailureContext.of(log, "open"))
-                .thenAccept(used::addAll)
-                .thenCompose(read -> logs.openParts(
-                        log, abandoned, used, last -> checkLastLedger(client, last), () -> beginOpen(attempt)))
+        return Stages.classified(store.usedLedger().read(), FailureContext.of(log, "open"))
+                .thenCompose(appended -> {
+                    used.addAll(appended);
+                    return logs.openParts(
+                            log,
+                            abandoned,
+                            used,
+                            last -> checkLastLedger(client, last, appended.contains(last.getLedgerId())),
+                            () -> beginOpen(attempt));
+                })
                 .whenComplete((parts, failure) -> {
                     if (failure != null) {
                         opening.compareAndSet(attempt, null);
@@ -203,14 +209,16 @@ final class CoordinatorLoadRequest implements LoadRequest {
         return isOnly;
     }
 
-    private CompletableFuture<Void> checkLastLedger(BookKeeper client, LedgerMetadata last) {
+    private CompletableFuture<Void> checkLastLedger(BookKeeper client, LedgerMetadata last, boolean hadAppend) {
         if (last.getState() == LedgerMetadata.State.IN_RECOVERY || last.getLastEntryId() >= 0) {
             // Any other ledger may be one whose creation has failed, and which its broker is about to delete.
             used.add(last.getLedgerId());
         }
         store.numbers().expect(last.getLedgerId());
         LastLedgerRecovery recovery = new LastLedgerRecovery(client, broker.getLocalMetadataStore(), log);
-        return recovery.examine(last).thenCompose(ruling -> {
+        CompletableFuture<EndRuling> examined = recovery.examine(last)
+                .thenCompose(ruling -> hadAppend ? storeLostEnd(ruling) : CompletableFuture.completedFuture(ruling));
+        return examined.thenCompose(ruling -> {
             if (ruling.verdict() == Verdict.TRUSTED || answer.isDone()) {
                 return CompletableFuture.completedFuture(null);
             }
@@ -218,6 +226,21 @@ final class CoordinatorLoadRequest implements LoadRequest {
             return recovery.recover(ruling)
                     .thenRun(() -> store.numbers().distrustEnd(ruling.verdict() == Verdict.DOUBTFUL));
         });
+    }
+
+    /** The lost records may have been commits. Once the log is open, nothing else shows that they have existed. */
+    private CompletableFuture<EndRuling> storeLostEnd(EndRuling ruling) {
+        long ledger = ruling.ledger().getLedgerId();
+        OptionalLong first = ruling.firstLost();
+        return first.isEmpty() || answer.isDone()
+                ? CompletableFuture.completedFuture(ruling)
+                : new StoredLosses(broker.getLocalMetadataStore())
+                        .update(
+                                log,
+                                known -> known.ends().containsKey(ledger)
+                                        ? known
+                                        : known.withEnd(ledger, first.getAsLong()))
+                        .thenApply(stored -> ruling);
     }
 
     @Override
@@ -386,7 +409,10 @@ final class CoordinatorLoadRequest implements LoadRequest {
         public CompletionStage<PendingAckLog> read(Set<Long> abandoned) {
             return new StoredLosses(broker.getLocalMetadataStore())
                     .of(log)
-                    .thenCompose(losses -> calls.supply(() -> new CoordinatorLog(parts, abandoned, losses, firstBatch)))
+                    .thenCompose(losses -> calls.supply(() -> {
+                        store.onLosses(losses);
+                        return new CoordinatorLog(parts, abandoned, losses, firstBatch);
+                    }))
                     .thenApply(store::withDecisions);
         }
 

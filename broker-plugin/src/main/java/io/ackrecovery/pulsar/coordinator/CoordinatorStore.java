@@ -6,8 +6,9 @@ import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.DroppedLedgers;
 import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.Positions;
+import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.log.internal.loss.StoredLosses;
-import io.ackrecovery.log.internal.loss.UsedLedgers;
+import io.ackrecovery.log.internal.loss.UsedLedger;
 import io.ackrecovery.log.internal.writes.LogProperties;
 import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.guard.GivenUpEnd;
@@ -89,7 +90,8 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
     private final ForgottenTransactions forgotten;
     private final StoredDecisions decisions;
     private final StoredKeptIds keptIds;
-    private final UsedLedgers usedLedgers;
+    private final UsedLedger usedLedger;
+    private volatile Losses losses = Losses.NONE;
     private volatile FirstAppends firstAppends;
     private volatile KeptIds kept = KeptIds.NONE;
     private volatile long highestDecided = -1;
@@ -113,7 +115,7 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
         decisions = StoredDecisions.of(broker);
         commits = new StoredCommits(decisions);
         keptIds = StoredKeptIds.of(broker, id.getId());
-        usedLedgers = new UsedLedgers(broker.getLocalMetadataStore());
+        usedLedger = new UsedLedger(broker.getLocalMetadataStore(), LogKind.logOfCoordinator(id.getId()));
         forgotten = new ForgottenTransactions(broker.getLocalMetadataStore(), id.getId());
         tracker = new Tracker(recovered);
         Set<Guard> guards = BrokerSupervisions.guards(broker);
@@ -129,6 +131,14 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
 
     TransactionNumbers numbers() {
         return ids;
+    }
+
+    UsedLedger usedLedger() {
+        return usedLedger;
+    }
+
+    void onLosses(Losses stored) {
+        losses = stored;
     }
 
     /** See {@link StoredCommits#readAtEndOf}. */
@@ -162,7 +172,7 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
         String log = opened.managedLedger().getName();
         firstAppends = new FirstAppends(
                 log,
-                ledger -> usedLedgers.add(log, ledger),
+                usedLedger::replaceBy,
                 () -> released,
                 delay ->
                         CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, request.calls()::run));
@@ -282,6 +292,8 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
     /** Gives the replayed transactions to the store, which becomes ready. */
     CompletableFuture<Void> publish(InstantSource clock) {
         DroppedLedgers.of(getManagedLedger()).forEach(transactions::onDropped);
+        // A replay reports no gap before the log's first ledger.
+        losses.ends().keySet().forEach(transactions::onDropped);
         List<Unfinished> unfinished = transactions.finish();
         inDoubt = unfinished.stream()
                 .filter(transaction -> transaction.inDoubt() || isOverruled(transaction))
@@ -303,14 +315,16 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
      */
     private CompletableFuture<Void> reserveIds() {
         long last = ids.last();
-        ReservedIds replayed = new ReservedIds(new TransactionCounter(Math.max(last, transactions.highestId())), kept);
+        ReservedIds replayed = new ReservedIds(
+                new TransactionCounter(Math.max(last, transactions.highestId())),
+                kept.upTo(getManagedLedger().getLedgersInfo().lastKey()));
         ReservedIds reserved = (transactions.isIncomplete() ? replayed.afterSkip() : replayed)
                 .keeping(transactions.lastGap())
                 .beyond(highestDecided, ThreadLocalRandom.current().nextLong());
         // First, because a counter that has moved does not show which numbers it has passed.
         CompletableFuture<Void> stored = reserved.kept().equals(kept)
                 ? CompletableFuture.completedFuture(null)
-                : keptIds.update(reserved.kept()::union);
+                : keptIds.update(reserved.kept()::withNumbersOf);
         long highest = reserved.counter().last();
         return highest == last
                 ? stored

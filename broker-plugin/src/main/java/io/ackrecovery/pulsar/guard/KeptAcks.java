@@ -48,12 +48,15 @@ final class KeptAcks extends AppendGuard {
         }
         Withheld abort = new Withheld(txn, new CompletableFuture<>());
         withheld = abort;
-        stored.apply(txn).thenAcceptAsync(end -> onStored(abort, end), subscription.thread());
+        stored.apply(txn)
+                .thenAcceptAsync(end -> onStored(abort, end), subscription.thread())
+                .exceptionallyAsync(failure -> onUnread(abort, failure), subscription.thread());
         return abort.answer();
     }
 
     private void onStored(Withheld abort, LeftoverEnd end) {
-        if (!abort.equals(withheld) || !subscription.mayHold(abort.transaction())) {
+        resumeIfEnded();
+        if (!abort.equals(withheld)) {
             return;
         }
         if (!end.releasesAcknowledgements()) {
@@ -65,6 +68,15 @@ final class KeptAcks extends AppendGuard {
         }
         withheld = null;
         Stages.forward(Stages.call(() -> next.abort(abort.transaction(), AckType.Individual)), abort.answer());
+    }
+
+    /** The topic is being closed or deleted. If that fails, the next clean-up asks again. */
+    private @Nullable Void onUnread(Withheld abort, Throwable failure) {
+        if (abort.equals(withheld)) {
+            withheld = null;
+        }
+        abort.answer().completeExceptionally(failure);
+        return null;
     }
 
     /** Pulsar cleans up only after an end, so this is early enough. The handle finds nothing left to release. */

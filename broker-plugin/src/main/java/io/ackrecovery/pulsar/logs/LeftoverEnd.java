@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.logs;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.store.internal.Decision;
 import io.ackrecovery.supervisor.policy.Backoff;
+import io.ackrecovery.supervisor.policy.Causes;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -11,6 +12,8 @@ import java.util.concurrent.TimeoutException;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.client.api.transaction.TxnID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What is stored about a transaction that a topic or subscription has open, and its coordinator does not have. Pulsar
@@ -20,6 +23,8 @@ import org.apache.pulsar.client.api.transaction.TxnID;
  * @param isKept whether it is one of the {@link io.ackrecovery.store.internal.KeptIds}
  */
 public record LeftoverEnd(Optional<Decision> decision, boolean isKept) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LeftoverEnd.class);
 
     private static final Backoff PAUSES = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(16));
 
@@ -53,6 +58,15 @@ public record LeftoverEnd(Optional<Decision> decision, boolean isKept) {
             } else if (topic.isClosingOrDeleting()) {
                 stored.completeExceptionally(failure);
             } else {
+                if (Integer.bitCount(attempt) == 1) {
+                    LOG.warn(
+                            "Cannot read how a forgotten transaction must end; its clean-up waits:"
+                                    + " transaction={} log={} attempt={} cause={}",
+                            transaction,
+                            topic.getName(),
+                            attempt,
+                            Causes.text(failure));
+                }
                 broker.getExecutor()
                         .schedule(
                                 () -> attempt(topic, transaction, attempt + 1, stored),

@@ -135,7 +135,8 @@ final class ActorPendingAckStore extends MLPendingAckStore {
         });
         Writes writes = new Writes(mixed, callbacks::deliver);
         return callbacks.inFrontOf(
-                subscription.guard(writes, settings, Ticker.system(), checkpoints::repairsSeek), writes);
+                subscription.guard(writes, settings, Ticker.system(), checkpoints::repairsSeek),
+                subscription.keepAcks(writes));
     }
 
     /** The replay has succeeded. */

@@ -36,7 +36,8 @@ import org.junit.jupiter.api.io.TempDir;
 class AdviceIT {
 
     private static final String PREFIX = "persistent://public/default/";
-    private static final String STOP_CLIENTS = "Stop transactional clients";
+    private static final String STOP_ON_STOCK = "pending-ack store runs, keep transactional clients stopped until";
+    private static final String MAY_RUN = "Transactional clients can then keep running";
     private static final Duration HOUR = Duration.ofHours(1);
 
     @TempDir
@@ -155,7 +156,7 @@ class AdviceIT {
     }
 
     @Test
-    void everyToolSaysToStopTheClientsBeforeASkipInACoordinator() throws Exception {
+    void everyToolSaysWhetherClientsMustStopBeforeASkipInACoordinator() throws Exception {
         String topic = PREFIX + "held";
         Transaction first = cases.send(topic, HOUR);
         broker.client().produce(topic, broker.client().begin(), 5, 1);
@@ -167,12 +168,12 @@ class AdviceIT {
         String diagnosed = shell.paste("pulsar-admin ack-recovery diagnose " + topic);
         String skip = printedSkip(diagnosed);
 
-        assertThat(audit(2)).containsSubsequence(STOP_CLIENTS, skip);
-        assertThat(recovery.preview().get("notes").toString()).contains(STOP_CLIENTS);
+        assertThat(audit(2)).containsSubsequence(STOP_ON_STOCK, skip);
+        assertThat(recovery.preview().get("notes").toString()).contains(MAY_RUN);
         assertThat(diagnosed).contains(first.getTxnID().toString()).containsOnlyOnce(skip);
-        assertThat(diagnosed.replaceAll("\\s+", " ")).containsSubsequence(STOP_CLIENTS, skip);
-        assertThat(shell.paste(skip.replace(" --yes", ""))).contains(STOP_CLIENTS);
-        assertThat(shell.paste(skip)).contains(STOP_CLIENTS + ", and keep them stopped until");
+        assertThat(diagnosed.replaceAll("\\s+", " ")).containsSubsequence(MAY_RUN, skip);
+        assertThat(shell.paste(skip.replace(" --yes", ""))).contains(MAY_RUN);
+        assertThat(shell.paste(skip)).contains(MAY_RUN);
     }
 
     @Test

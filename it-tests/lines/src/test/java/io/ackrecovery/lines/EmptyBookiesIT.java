@@ -3,12 +3,16 @@ package io.ackrecovery.lines;
 import static io.ackrecovery.lines.DiagnosisResource.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Coordinators;
+import io.ackrecovery.it.support.HangingCases;
+import io.ackrecovery.it.support.LogLines;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.TransactionClient;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -20,6 +24,7 @@ import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.Transaction;
+import org.apache.pulsar.client.api.transaction.TxnID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +74,47 @@ class EmptyBookiesIT {
             crash(cluster);
             coordinators.loadEventually(0);
             assertThat(coordinators.begin(0).getLeastSigBits()).isEqualTo(number + 1);
+        }
+    }
+
+    @Test
+    void aCoordinatorKeepsTheIdsOfALedgerWithoutACopy(@TempDir Path folder) throws Exception {
+        try (FragileCluster cluster = new FragileCluster(folder, 2, 2)) {
+            RunningBroker broker = cluster.broker;
+            Coordinators coordinators = Coordinators.of(broker.broker());
+            coordinators.loadEventually(0);
+            TxnID lost = coordinators.begin(0);
+            LedgerMetadata open = cluster.metadata(Collections.max(coordinators.ledgers(0)));
+            coordinators.unload(0);
+            Pause.until(() -> cluster.metadata(open.getLedgerId()).isClosed());
+            cluster.store(open);
+            cluster.replaceDisk(0);
+            cluster.replaceDisk(1);
+            coordinators.loadEventually(0);
+
+            // As a message in a ledger on other bookies.
+            broker.client().subscribe(TOPIC).close();
+            HangingCases cases = new HangingCases(broker);
+            Transaction sender = cases.send(TOPIC, Duration.ofHours(1));
+            TxnID own = sender.getTxnID();
+            cases.failOver(sender, 0, lost.getLeastSigBits() - own.getLeastSigBits());
+            broker.client().produce(TOPIC, sender, 0, 1);
+            broker.client().end(own, false);
+            coordinators.unload(0);
+            coordinators.loadEventually(0);
+            try (LogLines lines = LogLines.withBroker()) {
+                Transaction later = broker.client().begin();
+                broker.client().produce(TOPIC, later, 1, 1);
+                TransactionClient.commit(later);
+                Transaction last = broker.client().begin();
+                broker.client().produce(TOPIC, last, 2, 1);
+                TransactionClient.commit(last);
+                Pause.until(() -> lines.at(Level.WARN).stream()
+                        .anyMatch(
+                                line -> line.contains("Keeping a transaction open") && line.contains(lost.toString())));
+            }
+            assertThat(broker.loaded(TOPIC).getTransactionBuffer().getOngoingTxnCount())
+                    .isOne();
         }
     }
 

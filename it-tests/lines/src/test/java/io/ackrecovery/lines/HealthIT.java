@@ -239,7 +239,10 @@ class HealthIT {
 
         JsonNode stopped = awaitFinding("coordinator_stopped", 1);
         assertThat(shell.paste(DIAGNOSE + " " + HEALTHY_TOPIC))
-                .contains("not healthy", "1 transaction coordinator has stopped", "Stop transactional clients")
+                .contains(
+                        "not healthy",
+                        "1 transaction coordinator has stopped",
+                        "Transactional clients can then keep running")
                 .doesNotContain("Found nothing");
 
         shell.paste(command(stopped, " skip "));

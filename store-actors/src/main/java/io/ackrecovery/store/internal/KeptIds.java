@@ -74,8 +74,13 @@ public record KeptIds(LogPosition gapsEnd, ImmutableRangeSet<Long> numbers) {
         return with(from.last() + 1, to.last());
     }
 
-    public KeptIds union(KeptIds other) {
-        return new KeptIds(other.gapsEnd.isAfter(gapsEnd) ? other.gapsEnd : gapsEnd, numbers.union(other.numbers));
+    /** Gaps beyond the newest ledger are those of a deleted Pulsar cluster, whose nodes have stayed in the store. */
+    public KeptIds upTo(long newestLedger) {
+        return gapsEnd.ledgerId() > newestLedger ? new KeptIds(NONE.gapsEnd, numbers) : this;
+    }
+
+    public KeptIds withNumbersOf(KeptIds other) {
+        return new KeptIds(gapsEnd, numbers.union(other.numbers));
     }
 
     private KeptIds with(long first, long last) {

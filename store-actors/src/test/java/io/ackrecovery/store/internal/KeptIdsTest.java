@@ -23,6 +23,18 @@ class KeptIdsTest {
     }
 
     @Test
+    void theGapsOfADeletedPulsarClusterHideNoNewOne() {
+        KeptIds stale = KeptIds.parse("1 900:0 0-5");
+
+        assertThat(stale.upTo(900)).isEqualTo(stale);
+        assertThat(stale.upTo(8)
+                        .withGap(new LogPosition(7, 0), 20)
+                        .withNumbersOf(stale)
+                        .text())
+                .isEqualTo("1 7:0 0-20");
+    }
+
+    @Test
     void whatIsWrittenIsRead() {
         SplittableRandom random = new SplittableRandom(1);
         for (int run = 0; run < 200; run++) {

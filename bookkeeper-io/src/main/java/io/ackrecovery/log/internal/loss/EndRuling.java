@@ -5,6 +5,7 @@ import io.ackrecovery.log.internal.bookie.Striping;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.net.BookieId;
 
@@ -44,6 +45,21 @@ public record EndRuling(LedgerMetadata ledger, List<BookieId> younger, Map<Booki
                         && !lastEntries.keySet().stream().allMatch(this::denies)
                 ? Verdict.WAIT
                 : Verdict.DOUBTFUL;
+    }
+
+    /**
+     * The first entry that may have been confirmed although no bookie shows it. Only for a ledger that is known to have
+     * had an append. A bookie that has joined it later proves no loss, because it may simply be new.
+     */
+    public OptionalLong firstLost() {
+        if (ledger.isClosed()) {
+            return ledger.getLastEntryId() < 0 ? OptionalLong.of(0) : OptionalLong.empty();
+        }
+        return verdict() == Verdict.DOUBTFUL && emptied().stream().anyMatch(this::isOriginal)
+                ? lastEntries.values().stream()
+                        .mapToLong(last -> last.entry() + 1)
+                        .max()
+                : OptionalLong.empty();
     }
 
     /** Whether sound bookies show that the first entry of the last fragment has reached no ack quorum. */

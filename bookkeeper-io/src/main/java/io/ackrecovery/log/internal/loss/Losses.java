@@ -19,7 +19,8 @@ import java.util.stream.Stream;
  * changed. {@link StoredLosses} keeps it.
  *
  * @param gone by ledger, the entries that had no copy at a repair. No replay reads them, even if their bookies return
- * @param ends by ledger, the first entry that its writer may have added beyond those that a repair could find
+ * @param ends by ledger, the first entry that its writer may have added beyond those that a repair, or a coordinator's
+ *     load, could find
  * @param unread by ledger, the entries that the recovery of a topic has skipped. A later replay may read them
  * @param snapshotDiscarded whether a repair has discarded snapshots, so that a missing one does not mean that the topic
  *     never had transactions

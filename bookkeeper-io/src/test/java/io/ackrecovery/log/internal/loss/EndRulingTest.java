@@ -6,11 +6,13 @@ import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.internal.loss.EndRuling.Verdict;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.bookkeeper.client.LedgerMetadataBuilder;
 import org.apache.bookkeeper.client.api.DigestType;
 import org.apache.bookkeeper.net.BookieId;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -116,17 +118,57 @@ class EndRulingTest {
                 .newEnsembleEntry(0, ensemble);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "2, 2, *empty *empty, 0",
+        "2, 1, full *empty, 10",
+        "3, 2, full away *empty, 10",
+        "2, 2, full full,",
+        "2, 2, empty empty,",
+        "2, 2, away away,",
+        "2, 2, *full *full,",
+        "2, 2, full *empty,",
+        "2, 2, away *empty,"
+    })
+    void theLostEndOfAUsedLedger(int write, int ack, String bookies, Long firstLost) {
+        assertThat(ruling(ledger(write, ack, ids(bookies)), bookies).firstLost())
+                .isEqualTo(firstLost == null ? OptionalLong.empty() : OptionalLong.of(firstLost));
+    }
+
+    @Test
+    void aUsedLedgerIsLostIfItWasClosedAsEmpty() {
+        String bookies = "full full";
+        LedgerMetadataBuilder closed =
+                ledger(2, 2, ids(bookies)).withClosedState().withLength(0);
+
+        assertThat(ruling(closed.withLastEntryId(-1), bookies).firstLost()).hasValue(0);
+        assertThat(ruling(closed.withLastEntryId(0), bookies).firstLost()).isEmpty();
+    }
+
+    @Test
+    void aBookieThatJoinedLaterShowsNoLoss() {
+        String bookies = "away *empty";
+        List<BookieId> first = List.of(BookieId.parse("0"), BookieId.parse("replaced"));
+
+        assertThat(ruling(ledger(2, 2, first).newEnsembleEntry(5, ids(bookies)), bookies)
+                        .firstLost())
+                .isEmpty();
+    }
+
     private static Verdict verdict(LedgerMetadataBuilder ledger, String bookies) {
+        return ruling(ledger, bookies).verdict();
+    }
+
+    private static EndRuling ruling(LedgerMetadataBuilder ledger, String bookies) {
         String[] words = bookies.split(" ", -1);
         List<BookieId> ids = ids(bookies);
         return new EndRuling(
-                        ledger.build(),
-                        ids.stream()
-                                .filter(id -> words[ids.indexOf(id)].startsWith("*"))
-                                .toList(),
-                        ids.stream()
-                                .collect(Collectors.toMap(
-                                        id -> id, id -> ANSWERS.get(words[ids.indexOf(id)].replace("*", "")))))
-                .verdict();
+                ledger.build(),
+                ids.stream()
+                        .filter(id -> words[ids.indexOf(id)].startsWith("*"))
+                        .toList(),
+                ids.stream()
+                        .collect(Collectors.toMap(
+                                id -> id, id -> ANSWERS.get(words[ids.indexOf(id)].replace("*", "")))));
     }
 }

@@ -80,14 +80,17 @@ record UnassignedId(Coordinators coordinators, TxnID id) {
     /** Clients may have begun transactions, and another command may have moved the counter, since the length was chosen. */
     private CompletableFuture<Void> moveBy(MLTransactionMetadataStore store, long length) {
         long last = store.getCoordinatorStats().leastSigBits;
-        if (new TransactionCounter(last).hasAssigned(number())) {
-            throw assignedMeanwhile();
-        }
+        boolean isAssigned = new TransactionCounter(last).hasAssigned(number());
+        // Even then, because new transactions must not get the stored numbers, whose leftovers wait for an operator.
         // Not atomic, but a client that begins meanwhile gets a number below the new counter.
         store.getManagedLedger()
                 .getManagedLedgerInterceptor()
                 .onManagedLedgerPropertiesInitialize(Map.of(MAX_LOCAL_TXN_ID, String.valueOf(last + length)));
-        return persist(store);
+        return persist(store).thenRun(() -> {
+            if (isAssigned) {
+                throw assignedMeanwhile();
+            }
+        });
     }
 
     private CompletableFuture<Void> persist(MLTransactionMetadataStore store) {

@@ -13,32 +13,46 @@ import org.apache.pulsar.metadata.api.GetResult;
 import org.apache.pulsar.metadata.api.MetadataStore;
 
 /**
- * The newest ledger of each coordinator that has had an append. Nothing else distinguishes a lost last ledger from one
+ * The newest ledger of a coordinator that has had an append. Nothing else distinguishes a lost last ledger from one
  * whose creation has failed, once the bookies have collected it. It is no property of the log, because a lost answer
- * to such a write fences the log.
- *
- * @param store the local metadata store of the Pulsar cluster
+ * to such a write fences the log. Thread-safe.
  */
-public record UsedLedgers(MetadataStore store) {
+public final class UsedLedger {
 
     private static final long ABSENT = -1;
 
+    private final MetadataStore store;
+    private final String log;
+
+    private volatile Set<Long> lastRead = Set.of();
+
+    /** @param store the local metadata store of the Pulsar cluster */
+    public UsedLedger(MetadataStore store, String log) {
+        this.store = store;
+        this.log = log;
+    }
+
     /** Empty for the other kinds of log, and for a coordinator that has had no append since the installation. */
-    public CompletableFuture<Set<Long>> of(String log) {
+    public CompletableFuture<Set<Long>> read() {
         return LogKind.of(log) == LogKind.COORDINATOR
-                ? store.get(path(log))
-                        .thenApply(found -> parse(found).map(Set::of).orElse(Set.of()))
+                ? store.get(path())
+                        .thenApply(found -> lastRead = parse(found).map(Set::of).orElse(Set.of()))
                 : completedFuture(Set.of());
     }
 
-    /** Keeps a newer ledger, which the next owner of the log has stored. Can be repeated after a failure. */
-    public CompletableFuture<?> add(String log, long ledger) {
-        return store.get(path(log))
-                .thenCompose(found -> parse(found).orElse(ABSENT) >= ledger
+    /**
+     * Keeps a newer ledger that the next owner of the log has stored since the last {@link #read}. One that was there
+     * before can be higher only if it is left from a deleted Pulsar cluster. Can be repeated after a failure.
+     */
+    public CompletableFuture<?> replaceBy(long ledger) {
+        return store.get(path())
+                .thenCompose(found -> parse(found)
+                                .filter(stored -> stored >= ledger && !lastRead.contains(stored))
+                                .isPresent()
                         ? completedFuture(null)
                         : ConditionalWrites.put(
                                 store,
-                                path(log),
+                                path(),
                                 String.valueOf(ledger).getBytes(UTF_8),
                                 found.map(stored -> stored.getStat().getVersion())
                                         .orElse(ABSENT)));
@@ -49,7 +63,7 @@ public record UsedLedgers(MetadataStore store) {
         return found.map(stored -> Longs.tryParse(new String(stored.getValue(), UTF_8)));
     }
 
-    private static String path(String log) {
+    private String path() {
         return "/ack-recovery/used-ledgers/" + log.substring(log.lastIndexOf('_') + 1);
     }
 }
