@@ -7,9 +7,12 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
@@ -42,43 +45,52 @@ public record UnrecordedEnds(PersistentSubscription subscription) {
     }
 
     /**
-     * Releases each transaction once it has ended, until none is left or the subscription is closed.
-     *
-     * @param held called on the handle's thread, after its replay
+     * Releases each transaction once it has ended, until none is left or the subscription is closed. Calls both
+     * functions on the handle's thread, after its replay.
      */
-    public void releaseWhenEnded(Supplier<Collection<TxnID>> held) {
-        lookLater(held, 1);
+    public void releaseWhenEnded(Supplier<Set<TxnID>> held, Consumer<TxnID> release) {
+        lookLater(new Watch(held, release), 1);
     }
 
-    private void lookLater(Supplier<Collection<TxnID>> held, int attempt) {
+    private record Watch(Supplier<Set<TxnID>> held, Consumer<TxnID> release) {}
+
+    private void lookLater(Watch watch, int attempt) {
         Future<?> unused = broker().getExecutor()
                 .schedule(
-                        () -> lookOnHandle(held, attempt), PAUSES.step(attempt).toMillis(), TimeUnit.MILLISECONDS);
+                        () -> lookOnHandle(watch, attempt), PAUSES.step(attempt).toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** A subscription that is still being created has no handle. */
-    private void lookOnHandle(Supplier<Collection<TxnID>> held, int attempt) {
+    private void lookOnHandle(Watch watch, int attempt) {
         PendingAckHandleImpl handle = (PendingAckHandleImpl) subscription.getPendingAckHandle();
         if (handle != null && handle.checkIfReady()) {
-            handle.getInternalPinnedExecutor().execute(() -> look(held, attempt));
+            Executor thread = handle.getInternalPinnedExecutor();
+            thread.execute(() -> look(watch, attempt, thread));
         } else if (handle == null || handle.getState() == State.Initializing) {
-            lookLater(held, attempt + 1);
+            lookLater(watch, attempt + 1);
         }
     }
 
-    private void look(Supplier<Collection<TxnID>> held, int attempt) {
-        Collection<TxnID> open = held.get();
+    private void look(Watch watch, int attempt, Executor thread) {
+        Set<TxnID> open = watch.held().get();
         if (!open.isEmpty()) {
-            Future<?> unused = among(open).thenAccept(ended -> {
-                ended.forEach(this::release);
-                lookLater(held, attempt + 1);
-            });
+            Future<?> unused = among(open)
+                    .thenAcceptAsync(
+                            ended -> {
+                                // A transaction can have ended in the usual way since the query began.
+                                ended.stream()
+                                        .filter(watch.held().get()::contains)
+                                        .forEach(watch.release());
+                                lookLater(watch, attempt + 1);
+                            },
+                            thread);
         }
     }
 
-    private void release(TxnID ended) {
+    /** Sends the subscription what a coordinator would send. A failure leaves the transaction to the next look. */
+    public void end(TxnID ended, TxnAction action) {
         Future<?> unused = subscription.endTxn(
-                ended.getMostSigBits(), ended.getLeastSigBits(), TxnAction.ABORT_VALUE, LowWaterMarks.KEEP_OTHERS);
+                ended.getMostSigBits(), ended.getLeastSigBits(), action.getValue(), LowWaterMarks.KEEP_OTHERS);
     }
 
     private PulsarService broker() {

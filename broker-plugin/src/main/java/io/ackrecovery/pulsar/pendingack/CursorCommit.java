@@ -68,15 +68,17 @@ record CursorCommit(PendingAckHandleImpl handle, ManagedCursor cursor) {
         }
     }
 
-    /** Mark-delete persistence is rate-limited: above the limit, the cursor reports success without a write. */
+    /**
+     * Mark-delete persistence is rate-limited: above the limit, the cursor reports success without a write. The limit
+     * comes from the topic's configuration, because the cursor's getter throws if there is none.
+     */
     private CompletableFuture<Void> persist(Consumer<Persisted> acknowledge) {
         Persisted persisted = new Persisted(new CompletableFuture<>());
-        double limit = cursor.getThrottleMarkDelete();
         cursor.setThrottleMarkDelete(0);
         try {
             acknowledge.accept(persisted);
         } finally {
-            cursor.setThrottleMarkDelete(limit);
+            cursor.setThrottleMarkDelete(cursor.getManagedLedger().getConfig().getThrottleMarkDelete());
         }
         return persisted.result();
     }

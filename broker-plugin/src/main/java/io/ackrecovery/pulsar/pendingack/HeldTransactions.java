@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.commons.lang3.tuple.Pair;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
@@ -24,14 +25,18 @@ record HeldTransactions(PendingAckHandleImpl handle) {
         return held;
     }
 
+    Set<TxnID> all() {
+        return outside(Set.of());
+    }
+
     /** The transactions that hold no position in these ledgers. */
-    List<TxnID> outside(Collection<Long> ledgers) {
+    Set<TxnID> outside(Collection<Long> ledgers) {
         Map<TxnID, List<Position>> held = individual();
         Pair<TxnID, Position> cumulative = StockInternals.cumulativeAck(handle);
         if (cumulative != null) {
             held.put(cumulative.getKey(), List.of(cumulative.getValue()));
         }
         held.values().removeIf(acks -> acks.stream().anyMatch(ack -> ledgers.contains(ack.getLedgerId())));
-        return List.copyOf(held.keySet());
+        return held.keySet();
     }
 }

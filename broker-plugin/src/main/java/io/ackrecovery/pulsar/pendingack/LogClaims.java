@@ -2,14 +2,12 @@ package io.ackrecovery.pulsar.pendingack;
 
 import io.ackrecovery.log.LogNaming;
 import io.ackrecovery.log.internal.writes.LogProperties;
-import io.ackrecovery.pulsar.guard.UnrecordedEnds;
 import io.ackrecovery.pulsar.logs.RefusedSubscriptions;
 import io.ackrecovery.pulsar.logs.SubscriptionName;
 import io.ackrecovery.pulsar.runtime.BrokerSupervision;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.bookkeeper.mledger.ManagedLedger;
@@ -123,21 +121,11 @@ record LogClaims(PulsarService broker, BrokerSupervision recovery) {
                     name.log(),
                     name,
                     shared.others());
-            return releasingForeign(subscription, stock.get());
+            return SharedLogOwner.ofUnclaimed(subscription, stock.get());
         }
         return claim instanceof Exclusive own && own.mayHaveOthers()
-                ? releasingForeign(subscription, supervised.get())
+                ? SharedLogOwner.ofClaimed(subscription, supervised.get())
                 : supervised.get();
-    }
-
-    /** The owner also replays the acknowledgements of the other subscriptions, whose ends never reach it. */
-    private static CompletableFuture<PendingAckStore> releasingForeign(
-            PersistentSubscription subscription, CompletableFuture<PendingAckStore> store) {
-        LiveSubscription owner = new LiveSubscription(subscription);
-        Set<Long> ledgers = owner.topic().getManagedLedger().getLedgersInfo().keySet();
-        store.thenRun(() -> new UnrecordedEnds(subscription)
-                .releaseWhenEnded(() -> new HeldTransactions(owner.handle()).outside(ledgers)));
-        return store;
     }
 
     private static boolean isInUse(PersistentSubscription subscription) {

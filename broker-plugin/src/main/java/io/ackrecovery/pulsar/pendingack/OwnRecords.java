@@ -21,7 +21,7 @@ final class OwnRecords {
     private boolean isFound;
 
     private OwnRecords(Set<Long> ledgersOfTopic) {
-        records = new RecordsOfTopic(ledgersOfTopic);
+        records = new RecordsOfTopic(ledgersOfTopic, transaction -> false);
     }
 
     /** False only if the whole log was read in time, and acknowledges no message of the topic. Never fails. */

@@ -14,6 +14,7 @@ import io.ackrecovery.store.record.TxnId;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Selects the records of one subscription from a log that others have written too. Records do not name their
@@ -25,10 +26,13 @@ final class RecordsOfTopic {
     private record Open(TxnId transaction, AckType type) {}
 
     private final Set<Long> ledgersOfTopic;
+    private final Predicate<TxnId> isCommitted;
     private final Set<Open> open = new LinkedHashSet<>();
 
-    RecordsOfTopic(Set<Long> ledgersOfTopic) {
+    /** @param isCommitted its abort is left out, because the log's owner writes one when it releases any transaction */
+    RecordsOfTopic(Set<Long> ledgersOfTopic, Predicate<TxnId> isCommitted) {
         this.ledgersOfTopic = ledgersOfTopic;
+        this.isCommitted = isCommitted;
     }
 
     /** The acknowledgements of the topic's messages, and the ends of their transactions. Empty if there are none. */
@@ -44,6 +48,9 @@ final class RecordsOfTopic {
         }
         if (record instanceof CumulativeAck ack) {
             return begin(new Open(ack.txnId(), AckType.CUMULATIVE), List.of(ack.position()));
+        }
+        if (record instanceof Abort && isCommitted.test(record.txnId())) {
+            return false;
         }
         AckType type = record instanceof Commit commit ? commit.ackType() : ((Abort) record).ackType();
         return open.remove(new Open(record.txnId(), type));

@@ -37,6 +37,7 @@ import org.apache.pulsar.broker.transaction.pendingack.impl.MLPendingAckReplyCal
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.CommandAck;
+import org.apache.pulsar.common.api.proto.TxnAction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -95,11 +96,16 @@ final class RefusingStore implements PendingAckStore {
         replayed.whenComplete((isWhole, closed) -> {
             if (closed == null) {
                 // A coordinator may not have answered yet, or the previous load may have answered its request.
-                call.complete(() -> finish(target, handle), call::fail, () -> ends.releaseWhenEnded(() -> open));
+                call.complete(
+                        () -> finish(target, handle), call::fail, () -> ends.releaseWhenEnded(() -> open, this::abort));
             } else {
                 call.fail(Causes.unwrap(closed));
             }
         });
+    }
+
+    private void abort(TxnID ended) {
+        ends.end(ended, TxnAction.ABORT);
     }
 
     private static void finish(HandleTarget target, PendingAckHandleImpl handle) {
@@ -110,7 +116,8 @@ final class RefusingStore implements PendingAckStore {
 
     private CompletableFuture<Boolean> replay(HandleTarget target, ExecutorService executor) {
         RecordsOfTopic records = new RecordsOfTopic(
-                live.topic().getManagedLedger().getLedgersInfo().keySet());
+                live.topic().getManagedLedger().getLedgersInfo().keySet(),
+                id -> cursorCommit().hasParts(TxnIds.toPulsar(id)));
         return new SharedLogReplay(live, recovery, records, target, executor)
                 .run()
                 .thenApply(end -> true)

@@ -13,6 +13,7 @@ import io.ackrecovery.it.support.TransactionClient;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.bookkeeper.mledger.ManagedCursor;
+import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.client.api.Consumer;
@@ -96,21 +97,16 @@ class RefusedSubscriptionIT {
     void aTransactionWithAPartOfABatchEnds(boolean commits) throws Exception {
         // Here the subscription with the usual name loads second.
         String topic = owner.topic();
-        onStock(refused, false);
-        Transaction held = client.begin();
-        broker.withStockStores(() -> {
-            try (Consumer<Integer> consumer = client.subscribeToBatches(topic)) {
-                client.produceBatches(topic, 3, 3);
-                TransactionClient.ack(
-                        consumer, held, TransactionClient.receive(consumer, 3).subList(1, 2));
-            }
-            broker.unload(topic);
-            return held;
-        });
+        TransactionClient.abort(onStock(refused, false));
+        broker.unload(refused.topic());
+        TxnID held = partOnStock(topic);
         refused.subscribe().close();
+        assertThat(isHeld(refused, held)).isTrue();
 
-        client.end(held.getTxnID(), commits);
+        client.end(held, commits);
 
+        // The log's owner has replayed that acknowledgement too, and releases it with an abort in the log.
+        Pause.until(() -> !isHeld(refused, held));
         for (int reload = 0; reload < 2; reload++) {
             broker.unload(topic);
             assertThat(delivered(owner)).isEqualTo(commits ? List.of(0, 2) : List.of(0, 1, 2));
@@ -204,6 +200,54 @@ class RefusedSubscriptionIT {
         assertThat(delivered(refused)).isEqualTo(isCumulative ? List.of(2) : List.of(0, 2));
     }
 
+    /** Pulsar would record that abort as one of the cumulative acknowledgement, and its replay would drop that. */
+    @Test
+    void theOwnerKeepsItsCumulativeAcknowledgementWhenItReleasesAnother() throws Exception {
+        Transaction ofOwner = onStock(owner, true);
+        Transaction foreign = onStock(refused, false);
+        loadBoth();
+        assertThat(isHeld(owner, foreign.getTxnID())).isTrue();
+
+        TransactionClient.commit(foreign);
+
+        Pause.until(() -> !isHeld(owner, foreign.getTxnID()));
+        broker.unload(owner.topic());
+        TransactionClient.commit(ofOwner);
+        assertThat(delivered(owner)).containsExactly(2);
+    }
+
+    /** The other's cursor is beyond the acknowledged position, so it writes no abort either. */
+    @ParameterizedTest(name = "cumulative: {0}")
+    @ValueSource(booleans = {false, true})
+    void anAbortStaysDoneWhenTheRefusedSubscriptionLoadsFirstNextTime(boolean isCumulative) throws Exception {
+        Transaction aborted = onStock(refused, isCumulative);
+        onStock(owner, false);
+        loadBoth();
+        TransactionClient.abort(aborted);
+        broker.unload(owner.topic());
+        broker.unload(refused.topic());
+
+        refused.subscribe().close();
+
+        Pause.until(() -> !isHeld(refused, aborted.getTxnID()));
+        assertThat(delivered(refused)).containsExactlyInAnyOrder(0, 1, 2);
+    }
+
+    @Test
+    void aCommittedPartStaysDoneWhenTheRefusedSubscriptionLoadsFirstNextTime() throws Exception {
+        TxnID committed = partOnStock(owner.topic());
+        onStock(refused, false);
+        refused.subscribe().close();
+        client.end(committed, true);
+        broker.unload(refused.topic());
+        broker.unload(owner.topic());
+
+        owner.subscribe().close();
+
+        Pause.until(() -> !isHeld(owner, committed));
+        assertThat(delivered(owner)).containsExactly(0, 2);
+    }
+
     private static boolean isHeld(Namesake namesake, TxnID transaction) {
         PersistentSubscription subscription = broker.loaded(namesake.topic()).getSubscription(namesake.name());
         return subscription.getTransactionPendingAckStats(false).ongoingTxnSize > 0
@@ -220,13 +264,35 @@ class RefusedSubscriptionIT {
         ManagedCursor cursor = subscription().getCursor();
         Position first = cursor.getManagedLedger().getNextValidPosition(cursor.getMarkDeletedPosition());
         // Uses up the rate limit.
-        cursor.setThrottleMarkDelete(0.001);
+        limitWrites(cursor, 0.001);
         cursor.delete(first);
 
         TransactionClient.commit(held);
 
         assertThat(cursor.getPersistentMarkDeletedPosition()).isEqualTo(first.getNext());
         assertThat(cursor.getThrottleMarkDelete()).isEqualTo(0.001);
+    }
+
+    /** On Pulsar 4.0, a persistence policy that names no such rate turns the limit off. */
+    @Test
+    void aCommitEndsWithoutALimitOnTheCursorsWrites() throws Exception {
+        onStock(owner, false);
+        TxnID held = onStock(refused, false).getTxnID();
+        loadBoth();
+        limitWrites(subscription().getCursor(), 0);
+
+        subscription()
+                .endTxn(held.getMostSigBits(), held.getLeastSigBits(), TxnAction.COMMIT_VALUE, -1)
+                .get();
+
+        broker.unload(refused.topic());
+        assertThat(delivered(refused)).containsExactly(0, 2);
+    }
+
+    /** As an update of the topic's policies does. */
+    private static void limitWrites(ManagedCursor cursor, double perSecond) {
+        ManagedLedger topic = cursor.getManagedLedger();
+        topic.setConfig(topic.getConfig().setThrottleMarkDelete(perSecond));
     }
 
     @Test
@@ -320,6 +386,22 @@ class RefusedSubscriptionIT {
             }
             broker.unload(subscription.topic());
             return transaction;
+        });
+    }
+
+    /** Like {@link #onStock}, with the three messages in one batch. */
+    private static TxnID partOnStock(String topic) throws Exception {
+        Transaction transaction = client.begin();
+        return broker.withStockStores(() -> {
+            try (Consumer<Integer> consumer = client.subscribeToBatches(topic)) {
+                client.produceBatches(topic, 3, 3);
+                TransactionClient.ack(
+                        consumer,
+                        transaction,
+                        TransactionClient.receive(consumer, 3).subList(1, 2));
+            }
+            broker.unload(topic);
+            return transaction.getTxnID();
         });
     }
 
