@@ -3,6 +3,7 @@ package io.ackrecovery.log.bookkeeper;
 import com.google.common.reflect.Reflection;
 import io.ackrecovery.log.ForwardingLog;
 import io.ackrecovery.log.LogBatch;
+import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.PendingAckLogs;
@@ -86,6 +87,11 @@ final class SizedLogs implements PendingAckLogs, Timing {
         return Integer.toString(logs.size() - 1);
     }
 
+    /** Windows and the budget know an urgent log by the name of its managed ledger. */
+    void belongsToCoordinator(String log) {
+        logs.get(Integer.parseInt(log)).isCoordinator = true;
+    }
+
     /** At least the bytes of all reachable copies. Exactly those if it exceeds the limit: the collector has then counted. */
     long heldBytes(long limit) {
         if (copiedBytes > limit) {
@@ -153,7 +159,10 @@ final class SizedLogs implements PendingAckLogs, Timing {
                         LedgerOffloader.class,
                         (self, method, arguments) -> method.getName().equals("readOffloaded") ? log.open() : null));
         BookKeeper client = client(log.storage);
-        LedgerChain chain = new LedgerChain(name, new LogPosition(log.id, log.sizes.length - 1), List.of(log.listed()));
+        LedgerChain chain = new LedgerChain(
+                log.isCoordinator ? LogKind.logOfCoordinator(log.id) : name,
+                new LogPosition(log.id, log.sizes.length - 1),
+                List.of(log.listed()));
         return new BookKeeperLog(
                 new LedgerOpener(client, config, batches), chain, new LogPosition(log.id, -1), Set.of(), Losses.NONE) {
             @Override
@@ -180,6 +189,7 @@ final class SizedLogs implements PendingAckLogs, Timing {
         private final long length;
         private final Duration delay;
         private boolean hangs;
+        private boolean isCoordinator;
 
         Stored(long id, Storage storage, int[] sizes, Duration delay) {
             this.delay = delay;

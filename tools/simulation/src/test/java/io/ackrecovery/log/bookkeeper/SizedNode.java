@@ -54,17 +54,6 @@ final class SizedNode implements AutoCloseable {
         sick = new SickLogs(logs);
         RecoveryObserver observer = new RecoveryObserver() {
             @Override
-            public void phaseChanged(String id, RecoveryPhase a, RecoveryPhase b) {
-                if (id.equals(System.getProperty("dbg"))) System.out.println("DBG " + loop.nanos() / 1e9 + " " + b);
-            } // DBG
-
-            @Override
-            public void waiting(String id, String s, boolean q) {
-                if (id.equals(System.getProperty("dbg")))
-                    System.out.println("DBG " + loop.nanos() / 1e9 + " waiting " + s + q);
-            } // DBG
-
-            @Override
             public void attemptFailed(String id, int attempt, RecoveryPhase phase, Throwable cause, Verdict verdict) {
                 if (!(cause instanceof AttemptGivenUp)) {
                     failures.put(id, cause);
@@ -91,6 +80,9 @@ final class SizedNode implements AutoCloseable {
     }
 
     void recover(String log, RecordHandler<LogEntry> target, boolean isUrgent) {
+        if (isUrgent) {
+            logs.belongsToCoordinator(log);
+        }
         supervisor.tell(new RecoverySupervisor.Recover<>(log, LogRecovery.of(log, target), false, isUrgent, inbox));
     }
 

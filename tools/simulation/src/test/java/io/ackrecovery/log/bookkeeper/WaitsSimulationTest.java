@@ -10,7 +10,10 @@ import io.ackrecovery.supervisor.status.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -28,30 +31,54 @@ import org.junit.jupiter.params.provider.MethodSource;
 class WaitsSimulationTest {
 
     private static final int MAX_SICK = 5_000;
+    private static final int PERMITS = 128;
     private static final int RETRY_PERMITS = 64;
 
     /** The permits of a broker, and its memory with a heap of 2 GB. */
     private static final String SETTINGS = """
-            ack-recovery.supervisor { max-permits = 128, max-retry-permits = %d }
+            ack-recovery.supervisor { max-permits = %d, max-retry-permits = %d }
             ack-recovery.log.replay-bytes = 128MiB
-            """.formatted(RETRY_PERMITS);
+            """.formatted(PERMITS, RETRY_PERMITS);
 
     private static final Duration BACKOFF_MAX = Duration.ofSeconds(60);
     private static final Duration URGENT_BACKOFF = Duration.ofSeconds(5);
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    /** The replay of a log of this test, also beside slow ones. */
+    /** A first attempt that hangs loses its permit within this time. */
+    private static final Duration STALL = Duration.ofSeconds(5);
+
+    /** The replay of a log of this test, also beside slow ones of another size. */
     private static final Duration REPLAY = Duration.ofSeconds(5);
 
     /** By then, each of the first sick logs has had its first attempt. */
     private static final Duration SETTLED = Duration.ofMinutes(3);
 
-    private static final Duration ARRIVALS = Duration.ofMinutes(10);
+    private static final Duration ARRIVALS = Duration.ofMinutes(8);
     private static final Duration SLOW_ARRIVALS = Duration.ofSeconds(15);
+    private static final Duration POLL = Duration.ofMillis(10);
+
+    private static final Range SICK_BYTES = new Range(1e3, 1e6);
+    private static final Range SLOW_BYTES = new Range(1e5, 2e5);
+
+    /** Logs of these sizes can be in one group of a window with the slow logs. */
+    private static final Range SIMILAR_BYTES = new Range(2e4, 2.1e6);
+
+    private record Range(double least, double most) {
+        /** Each power of ten is as likely as any other. */
+        double draw(SplittableRandom random) {
+            return Math.exp(random.nextDouble(Math.log(least), Math.log(most)));
+        }
+    }
+
+    private record Log(String name, long bytes, boolean isUrgent) {
+        boolean sharesGroupWithSlowLogs() {
+            return !isUrgent && bytes >= SIMILAR_BYTES.least() && bytes <= SIMILAR_BYTES.most();
+        }
+    }
 
     static LongStream seeds() {
         return Long.getLong("simulation.seed") == null && Long.getLong("simulation.seeds") == null
-                ? LongStream.range(0, Boolean.getBoolean("long.tests") ? 40 : 6)
+                ? LongStream.range(0, Boolean.getBoolean("long.tests") ? 40 : 4)
                 : BudgetSimulationTest.seeds();
     }
 
@@ -59,9 +86,9 @@ class WaitsSimulationTest {
     @MethodSource("seeds")
     void aLogWhoseStorageWorksWaitsOnlyForItsBackoffAndAPermit(long seed) {
         try (SizedNode node = new SizedNode(seed, SETTINGS)) {
-            Run run = new Run(node, new SplittableRandom(seed));
+            Run run = new Run(node, seed);
 
-            node.runUntil(() -> run.unchecked == 0, Duration.ofDays(1), () -> {});
+            node.runUntil(run.awaited::isEmpty, Duration.ofDays(1), () -> {});
 
             assertThat(run.late)
                     .as("%d sick logs with %s", run.sick, run.causes)
@@ -73,57 +100,57 @@ class WaitsSimulationTest {
         private final SizedNode node;
         private final SplittableRandom random;
         private final List<Cause> causes;
+        private final int sick;
+        private final Set<String> awaited = new HashSet<>();
+        private final List<String> slow = new ArrayList<>();
         private final List<String> late = new ArrayList<>();
-        private int sick;
-        private int unchecked;
 
-        Run(SizedNode node, SplittableRandom random) {
+        /** Every third seed has the most sick logs. In every second, none hangs: long waits for permits hide other waits. */
+        Run(SizedNode node, long seed) {
             this.node = node;
-            this.random = random;
-            // Hanging attempts hold permits for long, which would hide other waits in every run.
-            boolean mayHang = random.nextBoolean();
+            random = new SplittableRandom(seed);
+            sick = seed % 3 == 0 ? MAX_SICK : upTo(MAX_SICK);
+            boolean mayHang = seed % 2 != 0;
             causes = Stream.of(Cause.values())
                     .filter(cause -> mayHang || !cause.hangs())
                     .toList();
 
-            int atOnce = (int) draw(1, MAX_SICK);
-            int later = (int) draw(1, MAX_SICK - atOnce + 1);
-            for (int i = 0; i < atOnce; i++) {
-                recoverSick(false);
+            Duration forRetryPermit = (mayHang ? TIMEOUT : SickLogs.REFUSAL).multipliedBy(2 * sick / RETRY_PERMITS + 1);
+            int healing = Math.min(sick, 3 + upTo(sick));
+            int withEvidence = random.nextInt(3);
+            double shareAtOnce = random.nextDouble();
+            for (int i = 0; i < sick; i++) {
+                Log log = add(SICK_BYTES, new Range(1e3, 1e5), upTo(Duration.ofMillis(50)), i == 1 || i == 2);
+                Duration arrival = random.nextDouble() < shareAtOnce || i < 4 ? Duration.ZERO : upTo(ARRIVALS);
+                node.sick.begin(log.name(), causes.get(random.nextInt(causes.size())));
+                recover(log, arrival);
+                if (i < healing) {
+                    heal(log, arrival, healing - i <= withEvidence, forRetryPermit);
+                }
             }
-            for (int i = 0; i < later; i++) {
-                after(upTo(ARRIVALS), () -> recoverSick(false));
-            }
-            Duration attempt = mayHang ? TIMEOUT : SickLogs.REFUSAL;
-            int healing = random.nextInt(4, 12);
-            int rounds = 2 * (1 + (atOnce + later + healing) / RETRY_PERMITS);
-            for (int i = 0; i < healing; i++) {
-                heal(i % 4 == 0, attempt.multipliedBy(rounds));
-            }
+            healthyBehindFirstAttempts((mayHang ? STALL : SickLogs.REFUSAL).multipliedBy(sick / PERMITS + 1));
             healthyBesideSlow(SETTLED.plus(upTo(ARRIVALS.minus(SETTLED))));
+            forgetRecovered();
         }
 
-        private String recoverSick(boolean isUrgent) {
-            String log = add(draw(1e3, 1e6), draw(1e3, 1e5), Duration.ZERO);
-            node.sick.begin(log, causes.get(random.nextInt(causes.size())));
-            node.recover(log, this, isUrgent);
-            sick++;
-            return log;
-        }
-
-        /** The cause of one log ends, mostly without any evidence. */
-        private void heal(boolean isUrgent, Duration forPermit) {
-            String log = recoverSick(isUrgent);
-            boolean hasEvidence = random.nextInt(4) == 0;
-            Duration end = SETTLED.plus(upTo(ARRIVALS.minus(SETTLED)));
+        private void heal(Log log, Duration arrival, boolean hasEvidence, Duration forPermit) {
+            Duration earliest = Collections.max(List.of(SETTLED, arrival));
+            Duration end = earliest.plus(upTo(ARRIVALS.minus(earliest)));
             after(end, () -> {
-                node.sick.end(log);
+                node.sick.end(log.name());
                 if (hasEvidence) {
                     node.storageReturned();
                 }
             });
-            Duration wait = isUrgent ? URGENT_BACKOFF : BACKOFF_MAX.plus(forPermit);
-            expect(isUrgent ? "the healed urgent log" : "the healed log", log, end, wait.plus(REPLAY));
+            expect("healed", log, end, log.isUrgent() ? URGENT_BACKOFF : BACKOFF_MAX.plus(forPermit));
+        }
+
+        private void healthyBehindFirstAttempts(Duration forPermit) {
+            for (boolean isUrgent : List.of(false, true)) {
+                Log log = add(SICK_BYTES, new Range(1e3, 1e5), Duration.ZERO, isUrgent);
+                recover(log, POLL);
+                expect("new", log, POLL, isUrgent ? Duration.ZERO : forPermit);
+            }
         }
 
         private void healthyBesideSlow(Duration begin) {
@@ -131,53 +158,79 @@ class WaitsSimulationTest {
             for (int i = random.nextInt(16, 32); i > 0; i--) {
                 after(begin, () -> keepSlowLogsComing(latency, begin.plus(SLOW_ARRIVALS)));
             }
-            for (int i = 0; i < 6; i++) {
-                String log = i % 2 == 0
-                        ? add(draw(8e6, 2e7), draw(1e5, 2e6), Duration.ZERO)
-                        : add(draw(1e3, 1e5), draw(1e3, 1e4), Duration.ZERO);
-                Duration arrival = begin.plusSeconds(1).plus(upTo(Duration.ofSeconds(2)));
-                after(arrival, () -> node.recover(log, this));
-                expect("the healthy log", log, arrival, REPLAY);
+            for (int i = 0; i < 2; i++) {
+                for (Log log : List.of(
+                        add(new Range(1e3, 2e4), new Range(1e2, 1e3), Duration.ZERO, false),
+                        add(SIMILAR_BYTES, new Range(1e3, 1e4), Duration.ZERO, false),
+                        add(SLOW_BYTES, new Range(1e2, 1e3), Duration.ZERO, true),
+                        add(new Range(8e6, 2e7), new Range(1e5, 2e6), Duration.ZERO, false))) {
+                    Duration arrival = begin.plusSeconds(1).plus(upTo(Duration.ofSeconds(2)));
+                    recover(log, arrival);
+                    expect("healthy", log, arrival, Duration.ZERO);
+                }
             }
         }
 
         private void keepSlowLogsComing(Duration latency, Duration until) {
             if (node.loop.nanos() < until.toNanos()) {
-                String log = add(draw(1e5, 2e5), draw(50, 100), latency);
-                node.recover(log, this);
-                whenEnded(log, () -> keepSlowLogsComing(latency, until));
+                Log log = add(SLOW_BYTES, new Range(50, 100), latency, false);
+                slow.add(log.name());
+                recover(log, Duration.ZERO);
+                whenEnded(List.of(log.name()), () -> keepSlowLogsComing(latency, until));
             }
         }
 
-        private void whenEnded(String log, Runnable next) {
-            after(Duration.ofMillis(10), () -> {
-                if (node.outcomes.containsKey(log)) {
-                    next.run();
-                } else {
-                    whenEnded(log, next);
+        /** A log may also wait for the slow logs of its group that have a permit when it gets its own, but for no later one. */
+        private void expect(String kind, Log log, Duration worksFrom, Duration wait) {
+            awaited.add(log.name());
+            Runnable check = () -> {
+                if (awaited.remove(log.name()) && !isRecovered(log.name())) {
+                    late.add("%s %s, %d s after its storage works"
+                            .formatted(
+                                    kind,
+                                    log,
+                                    Duration.ofNanos(node.loop.nanos())
+                                            .minus(worksFrom)
+                                            .toSeconds()));
                 }
+            };
+            after(worksFrom.plus(wait), () -> {
+                boolean isBehindSlow = log.sharesGroupWithSlowLogs() && !isRecovered(log.name());
+                whenEnded(isBehindSlow ? List.copyOf(slow) : List.of(), () -> after(REPLAY, check));
             });
         }
 
-        private void expect(String what, String log, Duration worksFrom, Duration bound) {
-            unchecked++;
-            after(worksFrom.plus(bound), () -> {
-                unchecked--;
-                if (!(node.outcomes.get(log) instanceof Outcome.Complete)) {
-                    late.add("%s %s is not recovered after %d s".formatted(what, log, bound.toSeconds()));
-                }
-            });
+        /** Lets a run end before the deadlines of the logs that have met them. */
+        private void forgetRecovered() {
+            awaited.removeIf(this::isRecovered);
+            after(Duration.ofSeconds(1), this::forgetRecovered);
         }
 
-        private String add(double bytes, double entryBytes, Duration latency) {
-            int[] sizes = new int[(int) Math.ceil(bytes / entryBytes)];
-            Arrays.fill(sizes, (int) entryBytes);
-            return node.logs.add(Storage.BOOKIES, sizes, latency);
+        private boolean isRecovered(String log) {
+            return node.outcomes.get(log) instanceof Outcome.Complete;
         }
 
-        /** Each power of ten is as likely as any other. */
-        private double draw(double least, double most) {
-            return Math.exp(random.nextDouble(Math.log(least), Math.log(most)));
+        private void whenEnded(List<String> logs, Runnable next) {
+            if (node.outcomes.keySet().containsAll(logs)) {
+                next.run();
+            } else {
+                after(POLL, () -> whenEnded(logs, next));
+            }
+        }
+
+        private void recover(Log log, Duration delay) {
+            after(delay, () -> node.recover(log.name(), this, log.isUrgent()));
+        }
+
+        private Log add(Range bytes, Range entryBytes, Duration latency, boolean isUrgent) {
+            int entry = (int) entryBytes.draw(random);
+            int[] sizes = new int[(int) Math.ceil(bytes.draw(random) / entry)];
+            Arrays.fill(sizes, entry);
+            return new Log(node.logs.add(Storage.BOOKIES, sizes, latency), (long) entry * sizes.length, isUrgent);
+        }
+
+        private int upTo(int most) {
+            return (int) new Range(1, most + 1).draw(random);
         }
 
         private Duration upTo(Duration most) {
