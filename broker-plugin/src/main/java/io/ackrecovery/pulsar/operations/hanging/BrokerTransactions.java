@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.operations.hanging;
 
+import io.ackrecovery.admin.hanging.AdvisedRuling;
 import io.ackrecovery.admin.hanging.EndPreview;
 import io.ackrecovery.admin.hanging.HangingMetrics;
 import io.ackrecovery.admin.hanging.HangingReport;
@@ -8,7 +9,6 @@ import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.admin.hanging.RulingView;
 import io.ackrecovery.admin.hanging.SearchProgress;
 import io.ackrecovery.admin.hanging.TransactionRequest;
-import io.ackrecovery.admin.internal.AdvisedRuling;
 import io.ackrecovery.admin.recoveries.Caller;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.operations.hanging.Fact;

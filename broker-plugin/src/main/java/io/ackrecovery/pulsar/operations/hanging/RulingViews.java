@@ -1,7 +1,7 @@
 package io.ackrecovery.pulsar.operations.hanging;
 
+import io.ackrecovery.admin.hanging.AdvisedRuling;
 import io.ackrecovery.admin.hanging.RulingView;
-import io.ackrecovery.admin.internal.AdvisedRuling;
 import io.ackrecovery.operations.advice.Advice;
 import io.ackrecovery.operations.advice.Caution;
 import io.ackrecovery.operations.advice.EndAdvice;

@@ -1,5 +1,6 @@
 package io.ackrecovery.admin.brokers;
 
+import io.ackrecovery.admin.recoveries.Addressed;
 import io.ackrecovery.admin.recoveries.Answer;
 import io.ackrecovery.admin.recoveries.Caller;
 import io.ackrecovery.admin.recoveries.Caller.Need;

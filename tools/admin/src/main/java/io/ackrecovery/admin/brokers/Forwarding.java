@@ -1,6 +1,7 @@
 package io.ackrecovery.admin.brokers;
 
 import io.ackrecovery.admin.TermNames;
+import io.ackrecovery.admin.recoveries.Addressed;
 import io.ackrecovery.admin.recoveries.Caller;
 import io.ackrecovery.admin.recoveries.Caller.Need;
 import io.ackrecovery.admin.recoveries.Refusal;

@@ -86,7 +86,7 @@ public record Answer(int status, Object body, Map<String, String> headers, Strin
         return new Answer(status, body, Map.of(header, value), note);
     }
 
-    Answer withNote(String text) {
+    public Answer withNote(String text) {
         return new Answer(status, body, headers, text);
     }
 

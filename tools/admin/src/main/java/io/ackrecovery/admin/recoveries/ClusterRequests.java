@@ -53,7 +53,7 @@ public final class ClusterRequests {
      * @param address HOST:PORT of its cluster port; null unless joined
      * @param leased permits of the lease: for first attempts if it limits those, otherwise for retries; 0 without a lease, null if unknown
      */
-    record NodeView(String name, boolean self, SummaryView summary, String address, Integer leased) {}
+    public record NodeView(String name, boolean self, SummaryView summary, String address, Integer leased) {}
 
     /**
      * What this node sends to a broker that asks at its web port.

@@ -40,7 +40,7 @@ public final class Json {
     }
 
     /** Adds a field if the value is an object. */
-    static JsonNode with(JsonNode object, String field, String value) {
+    public static JsonNode with(JsonNode object, String field, String value) {
         return object instanceof ObjectNode fields ? fields.put(field, value) : object;
     }
 
@@ -54,7 +54,7 @@ public final class Json {
     }
 
     /** Like the other {@code read}, for a parsed message. */
-    static <T> Optional<T> read(JsonNode tree, Class<T> type) {
+    public static <T> Optional<T> read(JsonNode tree, Class<T> type) {
         try {
             return Optional.ofNullable(LENIENT.treeToValue(tree, type));
         } catch (JsonProcessingException malformed) {
@@ -63,7 +63,7 @@ public final class Json {
     }
 
     /** Parses an object that must have exactly this field, a string. */
-    static String onlyField(byte[] body, String name) {
+    public static String onlyField(byte[] body, String name) {
         JsonNode object = object(body);
         JsonNode field = object.path(name);
         if (!field.isTextual() || object.size() != 1) {
@@ -72,7 +72,7 @@ public final class Json {
         return field.textValue();
     }
 
-    static JsonNode object(byte[] body) {
+    public static JsonNode object(byte[] body) {
         try {
             return MAPPER.readTree(body);
         } catch (IOException malformed) {

@@ -19,7 +19,7 @@ import java.util.TreeSet;
  * @param byNode keyed by the address of the node; null for this node alone
  * @param unresponsive addresses of nodes without a valid answer in time
  */
-record NodePages(Map<String, NodePage> byNode, Set<String> unresponsive) {
+public record NodePages(Map<String, NodePage> byNode, Set<String> unresponsive) {
 
     /**
      * The page of one node, as it is sent between nodes.
@@ -29,11 +29,12 @@ record NodePages(Map<String, NodePage> byNode, Set<String> unresponsive) {
      * @param more whether more recoveries follow
      * @param leased see {@link ClusterRequests.NodeView}
      */
-    record NodePage(String name, SummaryView summary, List<RecoveryView> recoveries, boolean more, Integer leased) {
+    public record NodePage(
+            String name, SummaryView summary, List<RecoveryView> recoveries, boolean more, Integer leased) {
         /** Keeps a page below the maximum size of a message between nodes, even with long ids and causes. */
         static final int MAX_RECOVERIES = 200;
 
-        NodePage {
+        public NodePage {
             Objects.requireNonNull(summary, "summary");
             recoveries = recoveries == null ? List.of() : List.copyOf(recoveries);
         }
@@ -66,7 +67,7 @@ record NodePages(Map<String, NodePage> byNode, Set<String> unresponsive) {
     }
 
     /** The summary of all nodes that answered. */
-    SummaryView summary() {
+    public SummaryView summary() {
         return SummaryView.sum(byNode.values().stream().map(NodePage::summary).toList());
     }
 }

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * @param subscription empty for all
  * @param namespace TENANT/NAMESPACE; empty for all
  */
-record RecoveryQuery(
+public record RecoveryQuery(
         String after,
         int limit,
         RecoveryPhase phase,
@@ -46,7 +46,7 @@ record RecoveryQuery(
         cluster
     }
 
-    static RecoveryQuery parse(Request request, int maxLimit) {
+    public static RecoveryQuery parse(Request request, int maxLimit) {
         request.allowParameters(PARAMETERS);
         return new RecoveryQuery(
                 request.parameter("after"),
@@ -60,7 +60,7 @@ record RecoveryQuery(
     }
 
     /** Selects the recoveries to retry: stopped ones unless another phase is given. */
-    RecoveryQuery toRetry() {
+    public RecoveryQuery toRetry() {
         if (phase != null && !RETRYABLE.contains(phase)) {
             throw new Refusal(400, "only recoveries in the phases stopped and backing_off can be retried");
         }

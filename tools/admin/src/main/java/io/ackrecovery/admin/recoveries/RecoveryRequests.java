@@ -3,7 +3,6 @@ package io.ackrecovery.admin.recoveries;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ackrecovery.admin.AdminContext;
 import io.ackrecovery.admin.AdminSettings;
-import io.ackrecovery.admin.brokers.Addressed;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -44,7 +43,7 @@ public final class RecoveryRequests {
         return Answer.ok(HistoryView.of(operations, historyLimit(request)));
     }
 
-    static int historyLimit(Request request) {
+    public static int historyLimit(Request request) {
         String limit = request.parameter("limit");
         if (!limit.matches("([1-9][0-9]{0,8})?")) {
             throw new Refusal(400, "limit must be a positive number");
@@ -121,7 +120,7 @@ public final class RecoveryRequests {
         return answer(request, RecoveryRequest.of(type, id, request.caller().name()));
     }
 
-    static void refuseBody(Request request, RecoveryRequest.Type type) {
+    public static void refuseBody(Request request, RecoveryRequest.Type type) {
         if (request.body().length > 0) {
             throw new Refusal(400, "the body of a " + type + " must be empty");
         }

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
  * recoveries were examined, or no more follow. Recoveries with the same id on several nodes are always on the same page, because the next
  * page starts after an id.
  */
-final class RecoverySearch {
+public final class RecoverySearch {
     private final Source source;
     private final RecoveryQuery query;
     private final AdminSettings settings;
@@ -39,7 +39,7 @@ final class RecoverySearch {
      * @param summary covers all recoveries, regardless of the filter
      * @param unresponsive nodes that are missing in the page and in the summary; null if only one node was searched
      */
-    record PageView(
+    public record PageView(
             List<RecoveryView> recoveries,
             String next,
             @JsonUnwrapped SummaryView summary,
@@ -97,7 +97,7 @@ final class RecoverySearch {
     }
 
     /** @param end the last id to include; null for all */
-    static List<RecoveryView> merge(NodePages pages, String end) {
+    public static List<RecoveryView> merge(NodePages pages, String end) {
         List<RecoveryView> merged = new ArrayList<>();
         pages.byNode()
                 .forEach((node, page) -> page.recoveries().stream()

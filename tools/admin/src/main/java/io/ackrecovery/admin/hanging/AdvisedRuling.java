@@ -1,7 +1,6 @@
-package io.ackrecovery.admin.internal;
+package io.ackrecovery.admin.hanging;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.ackrecovery.admin.hanging.RulingView;
 import java.util.List;
 
 /** A ruling with the words that all tools print for it, as JSON; openapi.json explains the fields. */

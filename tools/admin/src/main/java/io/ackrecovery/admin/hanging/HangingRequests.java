@@ -1,13 +1,11 @@
-package io.ackrecovery.admin.recoveries;
+package io.ackrecovery.admin.hanging;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.ackrecovery.admin.hanging.EndPreview;
-import io.ackrecovery.admin.hanging.HangingReport;
-import io.ackrecovery.admin.hanging.HangingTransactions;
-import io.ackrecovery.admin.hanging.Participant;
-import io.ackrecovery.admin.hanging.TransactionRequest;
-import io.ackrecovery.admin.internal.AdvisedRuling;
+import io.ackrecovery.admin.recoveries.Answer;
+import io.ackrecovery.admin.recoveries.Json;
+import io.ackrecovery.admin.recoveries.Refusal;
+import io.ackrecovery.admin.recoveries.Request;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

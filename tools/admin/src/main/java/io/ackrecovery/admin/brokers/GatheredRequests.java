@@ -1,12 +1,22 @@
-package io.ackrecovery.admin.recoveries;
+package io.ackrecovery.admin.brokers;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ackrecovery.admin.AdminSettings;
-import io.ackrecovery.admin.brokers.Brokers;
-import io.ackrecovery.admin.brokers.Gathered;
+import io.ackrecovery.admin.recoveries.Answer;
+import io.ackrecovery.admin.recoveries.ClusterRequests;
+import io.ackrecovery.admin.recoveries.Json;
+import io.ackrecovery.admin.recoveries.NodePages;
 import io.ackrecovery.admin.recoveries.NodePages.NodePage;
+import io.ackrecovery.admin.recoveries.RecoveryQuery;
+import io.ackrecovery.admin.recoveries.RecoveryRequest;
+import io.ackrecovery.admin.recoveries.RecoveryRequests;
+import io.ackrecovery.admin.recoveries.RecoverySearch;
+import io.ackrecovery.admin.recoveries.RecoveryView;
+import io.ackrecovery.admin.recoveries.Refusal;
+import io.ackrecovery.admin.recoveries.Request;
+import io.ackrecovery.admin.recoveries.SummaryView;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;

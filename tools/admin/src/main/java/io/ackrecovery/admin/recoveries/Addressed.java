@@ -1,6 +1,5 @@
-package io.ackrecovery.admin.brokers;
+package io.ackrecovery.admin.recoveries;
 
-import io.ackrecovery.admin.recoveries.Caller;
 import io.ackrecovery.admin.recoveries.Caller.Need;
 import java.util.concurrent.CompletionStage;
 
