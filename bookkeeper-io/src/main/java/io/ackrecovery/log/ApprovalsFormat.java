@@ -1,7 +1,6 @@
 package io.ackrecovery.log;
 
 import io.ackrecovery.log.internal.BitSetText;
-import io.ackrecovery.log.internal.EntrySet;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;

@@ -1,6 +1,5 @@
 package io.ackrecovery.log;
 
-import io.ackrecovery.log.internal.EntrySet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,7 +1,5 @@
 package io.ackrecovery.log;
 
-import io.ackrecovery.log.internal.EntrySet;
-
 /** Part of the log is permanently lost; see {@link #gap()}. */
 public abstract sealed class LogLoss extends LogException permits LedgerLost, EntryLost, LogCorrupted {
     private static final long serialVersionUID = 1L;

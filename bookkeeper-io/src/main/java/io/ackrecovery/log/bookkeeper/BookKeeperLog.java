@@ -1,6 +1,7 @@
 package io.ackrecovery.log.bookkeeper;
 
 import com.google.common.base.Suppliers;
+import io.ackrecovery.log.EntrySet;
 import io.ackrecovery.log.LedgerLost;
 import io.ackrecovery.log.LogBatch;
 import io.ackrecovery.log.LogClosed;
@@ -12,7 +13,6 @@ import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
-import io.ackrecovery.log.internal.EntrySet;
 import io.ackrecovery.log.internal.bookie.EntrySource;
 import io.ackrecovery.log.internal.bookie.FailedRange;
 import io.ackrecovery.log.internal.bookie.LedgerSkip;

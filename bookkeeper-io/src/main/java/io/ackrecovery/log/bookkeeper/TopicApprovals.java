@@ -1,11 +1,11 @@
 package io.ackrecovery.log.bookkeeper;
 
 import io.ackrecovery.log.ApprovedGaps;
+import io.ackrecovery.log.EntrySet;
 import io.ackrecovery.log.ForwardingLog;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
-import io.ackrecovery.log.internal.EntrySet;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

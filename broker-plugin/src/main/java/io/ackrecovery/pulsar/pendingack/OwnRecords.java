@@ -2,8 +2,8 @@ package io.ackrecovery.pulsar.pendingack;
 
 import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.PendingAckLog;
+import io.ackrecovery.log.ReadLoop;
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.log.internal.ReadLoop;
 import io.ackrecovery.pulsar.logs.TopicLog;
 import io.ackrecovery.pulsar.runtime.BrokerSupervision;
 import io.ackrecovery.store.record.MalformedRecord;

@@ -4,7 +4,7 @@ import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.log.internal.loss.LastLedgerRecovery;
+import io.ackrecovery.log.internal.lastledger.LastLedgerRecovery;
 import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.pulsar.checkpoint.CheckpointSchedule;
 import io.ackrecovery.pulsar.checkpoint.LoadedCursors;

@@ -2,6 +2,8 @@ package io.ackrecovery.store.replay;
 
 import com.google.common.collect.Sets;
 import io.ackrecovery.log.LogBatch;
+import io.ackrecovery.log.PendingAckLog;
+import io.ackrecovery.log.internal.budget.Budgeted;
 import io.ackrecovery.log.internal.budget.ReadBudget;
 import io.ackrecovery.log.internal.budget.ReplayMemory;
 import io.ackrecovery.supervisor.policy.AttemptGivenUp;
@@ -42,7 +44,8 @@ final class BatchMemory {
     BatchMemory(Setup setup, Replay replay) {
         this.setup = setup;
         this.replay = replay;
-        memory = ReplayMemory.beginAttempt(replay.slot().log());
+        PendingAckLog log = replay.slot().log();
+        memory = ReplayMemory.beginAttempt(Budgeted.accountOf(log), log::reserve);
     }
 
     /**

@@ -1,9 +1,9 @@
 package io.ackrecovery.store.replay;
 
+import io.ackrecovery.log.EntrySet;
 import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogUnavailable;
-import io.ackrecovery.log.internal.EntrySet;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

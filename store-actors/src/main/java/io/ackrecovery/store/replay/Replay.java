@@ -2,6 +2,7 @@ package io.ackrecovery.store.replay;
 
 import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.EntryLost;
+import io.ackrecovery.log.EntrySet;
 import io.ackrecovery.log.LedgerLost;
 import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogGap;
@@ -10,7 +11,6 @@ import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.ObjectMissing;
 import io.ackrecovery.log.PendingAckLog;
-import io.ackrecovery.log.internal.EntrySet;
 import io.ackrecovery.log.internal.bookie.LedgerSkip;
 import io.ackrecovery.supervisor.status.Gap;
 import io.ackrecovery.supervisor.status.Progress;

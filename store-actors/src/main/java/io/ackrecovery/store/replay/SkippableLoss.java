@@ -1,8 +1,8 @@
 package io.ackrecovery.store.replay;
 
 import io.ackrecovery.log.ApprovedGaps;
+import io.ackrecovery.log.EntrySet;
 import io.ackrecovery.log.LogGap;
-import io.ackrecovery.log.internal.EntrySet;
 import io.ackrecovery.log.internal.bookie.LedgerSkip;
 import java.util.List;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package io.ackrecovery.log.internal.budget;
 
-import io.ackrecovery.log.PendingAckLog;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.LongUnaryOperator;
 
 /**
  * The only way from a replay into the {@link ReadBudget}. It lasts for one attempt. If the log has no {@link Account}, as
@@ -10,17 +10,17 @@ import java.util.Optional;
  */
 public final class ReplayMemory {
 
-    private final PendingAckLog log;
     private final Optional<Account> account;
+    private final LongUnaryOperator reserveOfLog;
 
-    private ReplayMemory(PendingAckLog log) {
-        this.log = log;
-        account = Budgeted.accountOf(log);
+    private ReplayMemory(Optional<Account> account, LongUnaryOperator reserveOfLog) {
+        this.account = account;
+        this.reserveOfLog = reserveOfLog;
     }
 
     /** The attempt has its permit, and the log is open. */
-    public static ReplayMemory beginAttempt(PendingAckLog log) {
-        ReplayMemory memory = new ReplayMemory(log);
+    public static ReplayMemory beginAttempt(Optional<Account> account, LongUnaryOperator reserveOfLog) {
+        ReplayMemory memory = new ReplayMemory(account, reserveOfLog);
         memory.account.ifPresent(Account::unpark);
         return memory;
     }
@@ -28,7 +28,7 @@ public final class ReplayMemory {
     /** Replaces the reservation for what the replay holds or is about to read, and returns how much of it was granted. */
     public long reserve(long bytes) {
         // A program's log can override this method to set a limit of its own.
-        return log.reserve(bytes);
+        return reserveOfLog.applyAsLong(bytes);
     }
 
     /** The replay is about to read. That read returns only what fits, and may wait for room. */

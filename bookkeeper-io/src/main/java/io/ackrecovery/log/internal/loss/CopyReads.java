@@ -4,7 +4,6 @@ import static org.apache.bookkeeper.proto.BookieProtocol.FLAG_DO_FENCING;
 import static org.apache.bookkeeper.proto.BookieProtocol.FLAG_NONE;
 import static org.apache.bookkeeper.proto.BookieProtocol.LAST_ADD_CONFIRMED;
 
-import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.internal.bookie.ReadCodes;
 import io.netty.buffer.ByteBuf;
@@ -31,7 +30,10 @@ public record CopyReads(BookKeeper client, long ledger, Optional<DigestManager> 
 
     /** What a reader of this client gets from the bookie. Never fails. */
     public CompletableFuture<Reply> reply(BookieId bookie, long entry) {
-        return Stages.call(() -> read(bookie, entry)).thenApply(Copy::reply).exceptionally(failure -> Reply.NONE);
+        return CompletableFuture.completedFuture(entry)
+                .thenCompose(id -> read(bookie, id))
+                .thenApply(Copy::reply)
+                .exceptionally(failure -> Reply.NONE);
     }
 
     /** In the wire protocol of the client. */

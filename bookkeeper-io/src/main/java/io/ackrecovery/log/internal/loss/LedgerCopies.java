@@ -81,7 +81,7 @@ public record LedgerCopies(BookKeeper client, MetadataStore store, LedgerMetadat
     }
 
     /** Like {@link #isYounger}, but false if the bookie has kept its cookie: it then never denies the end of a ledger. */
-    CompletableFuture<Boolean> isFormattedSince(BookieId bookie) {
+    public CompletableFuture<Boolean> isFormattedSince(BookieId bookie) {
         return hasLaterCookie(bookie, Stat::getCreationTimestamp);
     }
 

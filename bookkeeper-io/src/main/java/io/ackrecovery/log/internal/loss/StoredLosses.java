@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.ackrecovery.log.LogUnavailable;
-import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.internal.writes.ConditionalWrites;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -73,7 +72,7 @@ public record StoredLosses(MetadataStore store) {
 
     /** The usual classification would take a concurrent change for a new owner of the log. */
     private static <T> CompletableFuture<T> asUnavailable(String managedLedger, Supplier<CompletableFuture<T>> call) {
-        return Stages.call(call).exceptionallyCompose(failure -> {
+        return completedFuture(call).thenCompose(Supplier::get).exceptionallyCompose(failure -> {
             Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
             return failedFuture(new LogUnavailable(
                     "log " + managedLedger + ": cannot use " + path(managedLedger) + " in the metadata store: " + cause,

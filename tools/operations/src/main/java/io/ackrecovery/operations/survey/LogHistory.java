@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.EntryLost;
+import io.ackrecovery.log.EntrySet;
 import io.ackrecovery.log.LogBatch;
 import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogException;
@@ -14,8 +15,7 @@ import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.ObjectMissing;
 import io.ackrecovery.log.PendingAckLog;
-import io.ackrecovery.log.internal.EntrySet;
-import io.ackrecovery.log.internal.ReadLoop;
+import io.ackrecovery.log.ReadLoop;
 import io.ackrecovery.log.internal.bookie.LedgerSkip;
 import java.time.Duration;
 import java.util.Optional;

@@ -20,7 +20,7 @@ import io.ackrecovery.log.bookkeeper.StoredCursor;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import io.ackrecovery.log.bookkeeper.TopicApprovals;
 import io.ackrecovery.log.bookkeeper.TopicSnapshot;
-import io.ackrecovery.log.internal.loss.LastLedgerRecovery;
+import io.ackrecovery.log.internal.lastledger.LastLedgerRecovery;
 import io.ackrecovery.log.internal.loss.RegisteredBookies;
 import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.operations.bookies.CopyChecks;

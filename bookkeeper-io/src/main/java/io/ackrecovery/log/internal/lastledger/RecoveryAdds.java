@@ -1,4 +1,4 @@
-package io.ackrecovery.log.internal.loss;
+package io.ackrecovery.log.internal.lastledger;
 
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.internal.bookie.Striping;

@@ -1,8 +1,5 @@
-package io.ackrecovery.log.internal;
+package io.ackrecovery.log;
 
-import io.ackrecovery.log.ApprovedGaps;
-import io.ackrecovery.log.LogGap;
-import io.ackrecovery.log.LogPosition;
 import java.util.AbstractSet;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -1,7 +1,9 @@
-package io.ackrecovery.log.internal.loss;
+package io.ackrecovery.log.internal.lastledger;
 
 import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.internal.bookie.Striping;
+import io.ackrecovery.log.internal.loss.Copy;
+import io.ackrecovery.log.internal.loss.LedgerCopies;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

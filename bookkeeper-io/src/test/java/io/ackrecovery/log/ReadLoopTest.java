@@ -1,4 +1,4 @@
-package io.ackrecovery.log.internal;
+package io.ackrecovery.log;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;

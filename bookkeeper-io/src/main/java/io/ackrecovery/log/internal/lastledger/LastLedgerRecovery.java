@@ -1,4 +1,4 @@
-package io.ackrecovery.log.internal.loss;
+package io.ackrecovery.log.internal.lastledger;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
@@ -7,7 +7,11 @@ import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.internal.bookie.Striping;
-import io.ackrecovery.log.internal.loss.EndRuling.Verdict;
+import io.ackrecovery.log.internal.lastledger.EndRuling.Verdict;
+import io.ackrecovery.log.internal.loss.Copies;
+import io.ackrecovery.log.internal.loss.Copy;
+import io.ackrecovery.log.internal.loss.LedgerCopies;
+import io.ackrecovery.log.internal.loss.LedgerEnd;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,5 @@
-package io.ackrecovery.log.internal;
+package io.ackrecovery.log;
 
-import io.ackrecovery.log.LogBatch;
-import io.ackrecovery.log.LogPosition;
-import io.ackrecovery.log.PendingAckLog;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

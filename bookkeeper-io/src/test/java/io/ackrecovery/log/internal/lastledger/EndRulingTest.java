@@ -1,9 +1,10 @@
-package io.ackrecovery.log.internal.loss;
+package io.ackrecovery.log.internal.lastledger;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.log.internal.Reply;
-import io.ackrecovery.log.internal.loss.EndRuling.Verdict;
+import io.ackrecovery.log.internal.lastledger.EndRuling.Verdict;
+import io.ackrecovery.log.internal.loss.Copy;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;

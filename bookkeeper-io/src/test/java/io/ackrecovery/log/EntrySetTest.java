@@ -1,11 +1,8 @@
-package io.ackrecovery.log.internal;
+package io.ackrecovery.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Sets;
-import io.ackrecovery.log.ApprovedGaps;
-import io.ackrecovery.log.LogGap;
-import io.ackrecovery.log.LogPosition;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Random;
