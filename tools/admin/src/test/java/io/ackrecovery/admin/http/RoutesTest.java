@@ -137,8 +137,8 @@ class RoutesTest {
     void returnsSingleNodeWithoutCluster() {
         assertThat(new String(Json.bytes(answer("api/v1/cluster").body()), StandardCharsets.UTF_8))
                 .startsWith("{\"nodes\":[{\"name\":\"here\",\"self\":true,\"summary\":{\"total\":0,")
-                .contains("\"address\":null,\"leased\":null,")
-                .contains("],\"unresponsive\":[],\"state\":\"none\",\"governor\":null,");
+                .contains("\"address\":null,\"leased\":null}")
+                .endsWith("],\"unresponsive\":[],\"state\":\"none\",\"governor\":null}");
     }
 
     private Answer answer(String path) {
