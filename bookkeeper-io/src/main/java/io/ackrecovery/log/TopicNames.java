@@ -16,7 +16,7 @@ public final class TopicNames {
     private static final String DOMAIN = "persistent";
     private static final String SCHEME = DOMAIN + "://";
     private static final Pattern MANAGED_LEDGER = Pattern.compile("((?:[^/]+/){2,3})persistent/([^/]+)");
-    private static final Pattern PARTITION = Pattern.compile("-partition-\\d+\\z");
+    private static final Pattern PARTITION = Pattern.compile("-partition-(0|[1-9]\\d{0,9})\\z");
 
     /** @param namespace two or three names, each followed by a slash */
     private record Parts(String full, String namespace, String local) {}
@@ -49,9 +49,15 @@ public final class TopicNames {
         return topic.substring(SCHEME.length()).split("/", 3)[2];
     }
 
-    /** The partitioned topic of a partition; any other name is returned unchanged. */
+    /**
+     * The partitioned topic of a partition; any other name is returned unchanged. As in Pulsar, the index is an {@code
+     * int} without leading zeros: {@code orders-partition-01} is unrelated to {@code orders}.
+     */
     public static String withoutPartition(String topic) {
-        return PARTITION.matcher(topic).replaceFirst("");
+        Matcher partition = PARTITION.matcher(topic);
+        return partition.find() && Long.parseLong(partition.group(1)) <= Integer.MAX_VALUE
+                ? topic.substring(0, partition.start())
+                : topic;
     }
 
     /** Without a pattern, because a starting broker calls this dozens of times for each subscription. */

@@ -36,7 +36,9 @@ public record RecoveryQuery(
             List.of("after", "limit", "phase", "query", "topic", "subscription", "namespace", "scope");
 
     private static final Set<RecoveryPhase> RETRYABLE = EnumSet.of(RecoveryPhase.STOPPED, RecoveryPhase.BACKING_OFF);
-    private static final Pattern PARTITION = Pattern.compile("-partition-\\d+$");
+
+    /** To Pulsar, a name with leading zeros or an overflowing index is that of an unrelated topic. */
+    private static final Pattern PARTITION = Pattern.compile("-partition-(0|[1-9]\\d{0,8})$");
 
     /** The nodes to search. */
     enum Scope {

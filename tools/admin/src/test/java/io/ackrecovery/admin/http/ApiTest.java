@@ -172,6 +172,7 @@ class ApiTest {
                 "t/n/orders-b",
                 "t/n/orders-eu-a",
                 "t/n/orders-partition-1-a",
+                "t/n/orders-partition-01-d",
                 "t/n-2/orders-a",
                 "public/default/short-partition-0-c")) {
             stopped.add(id, RecoveryPhase.STOPPED);
