@@ -2,22 +2,22 @@ package io.ackrecovery.operations.bookies;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnknownFieldSet;
+import com.google.protobuf.UnknownFieldSet.Field;
 import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.log.internal.writes.ConditionalWrites;
-import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
-import org.apache.pulsar.metadata.api.GetResult;
 import org.apache.pulsar.metadata.api.MetadataStore;
 
 /**
- * Finds and drops the ledgers with the schemas of a topic. Each has one entry. Decodes Pulsar's {@code SchemaLocator} itself,
- * because that class is part of the broker, and differs between the lines.
+ * Finds and drops the ledgers with the schemas of a topic. Each has one entry. Reads Pulsar's {@code SchemaLocator} by
+ * its field numbers, because that class is part of the broker, and differs between the lines.
  */
 public final class SchemaLedgers {
 
@@ -26,9 +26,6 @@ public final class SchemaLedgers {
     private static final int INDEX = 2;
     private static final int POSITION = 2;
     private static final int LEDGER_ID = 1;
-    private static final int WIRE_TYPE_BITS = 3;
-    private static final int VARINT = 0;
-    private static final int WITH_LENGTH = 2;
 
     private SchemaLedgers() {}
 
@@ -44,10 +41,11 @@ public final class SchemaLedgers {
 
     /** Like {@link #of}, for the id that the metadata of a schema's ledger has. */
     public static CompletableFuture<List<Long>> ofSchema(MetadataStore store, String schema) {
-        return store.get(ROOT + schema)
+        String path = ROOT + schema;
+        return store.get(path)
                 .thenApply(found -> found.stream()
-                        .flatMap(SchemaLedgers::versions)
-                        .map(SchemaLedgers::ledgerOf)
+                        .flatMap(stored -> Locator.parse(path, stored.getValue()).versions().stream())
+                        .map(Version::ledger)
                         .toList());
     }
 
@@ -62,16 +60,17 @@ public final class SchemaLedgers {
                 return completedFuture(null);
             }
             long unchanged = found.get().getStat().getVersion();
-            List<ByteBuffer> kept = versions(found.get())
-                    .filter(version -> !ledgers.contains(ledgerOf(version)))
+            Locator locator = Locator.parse(path, found.get().getValue());
+            List<Version> kept = locator.versions().stream()
+                    .filter(version -> !ledgers.contains(version.ledger()))
                     .toList();
+            if (kept.size() == locator.versions().size()) {
+                return completedFuture(null);
+            }
             if (kept.isEmpty()) {
                 return store.deleteIfExists(path, Optional.of(unchanged));
             }
-            ByteArrayOutputStream locator = new ByteArrayOutputStream();
-            write(locator, LATEST, kept.get(kept.size() - 1));
-            kept.forEach(version -> write(locator, INDEX, version));
-            return ConditionalWrites.put(store, path, locator.toByteArray(), unchanged)
+            return ConditionalWrites.put(store, path, locator.withOnly(kept), unchanged)
                     .thenRun(() -> {});
         });
     }
@@ -81,53 +80,54 @@ public final class SchemaLedgers {
         return parts[0] + "/" + parts[parts.length - 3] + "/" + parts[parts.length - 1];
     }
 
-    private static Stream<ByteBuffer> versions(GetResult locator) {
-        return fields(ByteBuffer.wrap(locator.getValue()), INDEX);
-    }
+    /** Pulsar's {@code IndexEntry}. */
+    private record Version(long ledger, ByteString bytes) {
 
-    private static long ledgerOf(ByteBuffer version) {
-        return varint(fields(version.duplicate(), POSITION)
-                .flatMap(position -> fields(position, LEDGER_ID))
-                .findFirst()
-                .orElseThrow());
-    }
-
-    private static void write(ByteArrayOutputStream message, int number, ByteBuffer value) {
-        message.write(number << WIRE_TYPE_BITS | WITH_LENGTH);
-        int length = value.remaining();
-        for (; length > 0x7F; length >>= 7) {
-            message.write(length | 0x80);
+        static Version parse(ByteString bytes) throws InvalidProtocolBufferException {
+            ByteString position =
+                    required(UnknownFieldSet.parseFrom(bytes).getField(POSITION).getLengthDelimitedList());
+            return new Version(
+                    required(UnknownFieldSet.parseFrom(position)
+                            .getField(LEDGER_ID)
+                            .getVarintList()),
+                    bytes);
         }
-        message.write(length);
-        message.write(value.array(), value.arrayOffset() + value.position(), value.remaining());
+
+        private static <T> T required(List<T> values) throws InvalidProtocolBufferException {
+            if (values.size() != 1) {
+                throw new InvalidProtocolBufferException("a version must name one ledger");
+            }
+            return values.get(0);
+        }
     }
 
-    /** The values of a field of a Protobuf message. These messages have only varints and fields with a length. */
-    private static Stream<ByteBuffer> fields(ByteBuffer message, int number) {
-        List<ByteBuffer> values = new ArrayList<>();
-        while (message.hasRemaining()) {
-            long tag = varint(message);
-            ByteBuffer value = message.slice();
-            long first = varint(message);
-            if (tag % (1 << WIRE_TYPE_BITS) != VARINT) {
-                value = message.slice(message.position(), (int) first);
-                message.position(message.position() + (int) first);
-            }
-            if (tag >> WIRE_TYPE_BITS == number) {
-                values.add(value);
+    private record Locator(UnknownFieldSet fields, List<Version> versions) {
+
+        static Locator parse(String path, byte[] bytes) {
+            try {
+                UnknownFieldSet fields = UnknownFieldSet.parseFrom(bytes);
+                List<Version> versions = new ArrayList<>();
+                for (ByteString version : fields.getField(INDEX).getLengthDelimitedList()) {
+                    versions.add(Version.parse(version));
+                }
+                return new Locator(fields, versions);
+            } catch (InvalidProtocolBufferException malformed) {
+                throw new IllegalStateException(path + " is malformed: " + malformed.getMessage(), malformed);
             }
         }
-        return values.stream();
-    }
 
-    private static long varint(ByteBuffer in) {
-        long value = 0;
-        for (int shift = 0; ; shift += 7) {
-            byte next = in.get();
-            value |= (next & 0x7FL) << shift;
-            if (next >= 0) {
-                return value;
-            }
+        /** Keeps the fields that a later Pulsar may add. */
+        byte[] withOnly(List<Version> kept) {
+            Field.Builder latest = Field.newBuilder()
+                    .addLengthDelimited(kept.get(kept.size() - 1).bytes());
+            Field.Builder index = Field.newBuilder();
+            kept.forEach(version -> index.addLengthDelimited(version.bytes()));
+            // addField replaces the field.
+            return fields.toBuilder()
+                    .addField(LATEST, latest.build())
+                    .addField(INDEX, index.build())
+                    .build()
+                    .toByteArray();
         }
     }
 }
