@@ -1,7 +1,8 @@
 package io.ackrecovery.log.embedded;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import io.ackrecovery.log.LogUnavailable;
-import io.ackrecovery.log.internal.Folders;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -67,8 +68,8 @@ final class DataDirectory implements AutoCloseable {
     @Override
     public void close() throws IOException {
         lockFile.close();
-        if (temporary) {
-            Folders.delete(path);
+        if (temporary && Files.exists(path)) {
+            MoreFiles.deleteRecursively(path, RecursiveDeleteOption.ALLOW_INSECURE);
         }
     }
 }

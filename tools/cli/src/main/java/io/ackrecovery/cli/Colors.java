@@ -1,25 +1,25 @@
 package io.ackrecovery.cli;
 
+import picocli.CommandLine.Help.Ansi.Style;
+
 /** Colours text for a terminal, or leaves it unchanged. */
 public enum Colors {
     COLOURS,
     NONE;
 
-    private static final String RESET = "\u001b[0m";
-
     public String bad(String text) {
-        return in("\u001b[31m", text);
+        return in(Style.fg_red, text);
     }
 
     public String waiting(String text) {
-        return in("\u001b[33m", text);
+        return in(Style.fg_yellow, text);
     }
 
     public String good(String text) {
-        return in("\u001b[32m", text);
+        return in(Style.fg_green, text);
     }
 
-    private String in(String colour, String text) {
-        return this == NONE || text.isEmpty() ? text : colour + text + RESET;
+    private String in(Style colour, String text) {
+        return this == NONE || text.isEmpty() ? text : colour.on() + text + Style.reset.on();
     }
 }

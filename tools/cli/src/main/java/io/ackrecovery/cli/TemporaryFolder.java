@@ -1,6 +1,7 @@
 package io.ackrecovery.cli;
 
-import io.ackrecovery.log.internal.Folders;
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -40,7 +41,7 @@ public record TemporaryFolder(Path path) implements AutoCloseable {
     public void delete() {
         for (int pass = 0; pass < MAX_PASSES && Files.exists(path); pass++) {
             try {
-                Folders.delete(path);
+                MoreFiles.deleteRecursively(path, RecursiveDeleteOption.ALLOW_INSECURE);
             } catch (IOException e) {
                 // Try again in the next pass.
             }
