@@ -3,12 +3,12 @@ package io.ackrecovery.pulsar;
 import io.ackrecovery.pulsar.compat.Compatibility;
 import io.ackrecovery.pulsar.compat.Provider;
 import io.ackrecovery.pulsar.compat.UnsupportedPulsar;
+import java.io.ByteArrayInputStream;
 import java.io.File;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
-import java.io.StringReader;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -18,6 +18,8 @@ import java.util.Properties;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.commons.io.input.BOMInputStream;
+import org.apache.commons.lang3.ArrayUtils;
 import org.apache.commons.lang3.StringUtils;
 import org.apache.commons.lang3.exception.ExceptionUtils;
 import org.apache.pulsar.PulsarVersion;
@@ -37,9 +39,6 @@ final class InstallationCheck {
     private static final String TOOLS_SCRIPT = "ack-recovery-tools.sh";
     private static final String SERVLET_FOLDER = "additionalServletDirectory=./brokerAdditionalServlet";
     private static final int MAX_FILE_BYTES = 1024 * 1024;
-
-    /** The byte order mark of UTF-8, as Pulsar reads it. */
-    private static final String BYTE_ORDER_MARK = "\u00ef\u00bb\u00bf";
 
     private final ServiceConfiguration conf;
     private final FolderCheck folders;
@@ -71,11 +70,12 @@ final class InstallationCheck {
 
     private static Optional<ServiceConfiguration> load(String file, PrintStream out) {
         try {
-            Properties properties = read(file);
-            for (String key : properties.stringPropertyNames()) {
-                if (key.matches(BYTE_ORDER_MARK + "\\w+")) {
-                    print(out, "warning", "Pulsar ignores the first line: save " + file + " without a byte-order mark");
-                }
+            byte[] bytes = bytes(file);
+            Properties properties = parse(new ByteArrayInputStream(bytes));
+            Properties withoutMark =
+                    parse(BOMInputStream.builder().setByteArray(bytes).get());
+            if (!properties.keySet().containsAll(withoutMark.keySet())) {
+                print(out, "warning", "Pulsar ignores the first line: save " + file + " without a byte-order mark");
             }
             return Optional.of(PulsarConfigurationLoader.create(properties, ServiceConfiguration.class));
         } catch (IOException | RuntimeException unreadable) {
@@ -84,22 +84,23 @@ final class InstallationCheck {
         }
     }
 
-    private static Properties read(String file) throws IOException {
+    /** As Pulsar does: in ISO 8859-1, where a byte-order mark becomes part of the first key. */
+    private static Properties parse(InputStream in) throws IOException {
         Properties properties = new Properties();
-        properties.load(new StringReader(text(file)));
+        properties.load(in);
         return properties;
     }
 
-    private static String text(String file) throws IOException {
+    private static byte[] bytes(String file) throws IOException {
         try (InputStream in = new FileInputStream(file)) {
-            String text = new String(in.readNBytes(MAX_FILE_BYTES), StandardCharsets.ISO_8859_1);
+            byte[] bytes = in.readNBytes(MAX_FILE_BYTES);
             if (in.read() >= 0) {
                 throw new IOException("it is larger than the limit of 1 MiB");
             }
-            if (text.indexOf(0) >= 0) {
+            if (ArrayUtils.contains(bytes, (byte) 0)) {
                 throw new IOException("Pulsar cannot read UTF-16 or binary files; save it as ASCII or ISO 8859-1");
             }
-            return text;
+            return bytes;
         }
     }
 
@@ -224,7 +225,7 @@ final class InstallationCheck {
     /** Reports no error, because the broker does not read client.conf. */
     private void checkAdminCommands() {
         try {
-            ExtensionCheck commands = ExtensionCheck.ofCommands(read(CLIENT_CONF));
+            ExtensionCheck commands = ExtensionCheck.ofCommands(parse(new ByteArrayInputStream(bytes(CLIENT_CONF))));
             List<String> problems = commands.problems();
             if (!problems.isEmpty()) {
                 problems.forEach(problem -> print(out, "warning", "pulsar-admin would not start, because " + problem));
@@ -264,7 +265,7 @@ final class InstallationCheck {
     /** The lines that are no comments. Pulsar's tools run without that file too. */
     private static List<String> toolsConf() {
         try {
-            return text(TOOLS_CONF)
+            return new String(bytes(TOOLS_CONF), StandardCharsets.ISO_8859_1)
                     .lines()
                     .filter(line -> !line.strip().startsWith("#"))
                     .toList();

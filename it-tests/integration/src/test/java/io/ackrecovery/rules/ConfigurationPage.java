@@ -61,7 +61,7 @@ final class ConfigurationPage {
             the settings file, and `--set` overrides both.
 
             Within these sizes, `--config` takes 5,000 settings in up to 100 files, `--file` a million entries of which
-            50,000 may be malformed, and `--merge` about two million objects and as many values in lists.
+            50,000 may be malformed, and `--merge` about two million objects, as many values in lists, and 10,000 different keys.
             """;
 
     private static final String TUNING_INTRODUCTION = """

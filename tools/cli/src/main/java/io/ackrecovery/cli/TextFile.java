@@ -1,37 +1,24 @@
 package io.ackrecovery.cli;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.io.Reader;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
 import java.nio.charset.Charset;
-import java.nio.charset.CharsetDecoder;
-import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.List;
-import java.util.function.Supplier;
+import org.apache.commons.io.ByteOrderMark;
+import org.apache.commons.io.Charsets;
+import org.apache.commons.io.IOUtils;
+import org.apache.commons.io.input.BOMInputStream;
 
 /** Reads the text files that a user passes to a command, as editors and shells of any platform save them. */
 public final class TextFile {
 
     public static final int KIB = 1024;
     public static final int MIB = 1024 * KIB;
-
-    /** The byte-order mark of UTF-32LE begins with that of UTF-16LE, so UTF-32LE is tried first. */
-    private static final List<Charset> MARKED = List.of(
-            StandardCharsets.UTF_8,
-            Charset.forName("UTF-32LE"),
-            Charset.forName("UTF-32BE"),
-            StandardCharsets.UTF_16LE,
-            StandardCharsets.UTF_16BE);
 
     private TextFile() {}
 
@@ -48,47 +35,40 @@ public final class TextFile {
 
     /** As {@link #read(String, Path, int)}, for a format that prescribes another encoding instead of UTF-8. */
     static String read(String option, Path file, int maxBytes, Charset encoding) {
-        return load(option, file, maxBytes, encoding).text();
-    }
-
-    /**
-     * As {@link #read(String, Path, int)}, for large files: keeps only the bytes in memory. Each reader starts at the
-     * beginning, and returns line ends unchanged.
-     */
-    public static Supplier<Reader> readers(String option, Path file, int maxBytes) {
-        return load(option, file, maxBytes, StandardCharsets.UTF_8)::reader;
-    }
-
-    /** The text is between the position and the limit of the buffer. */
-    private record Encoded(ByteBuffer bytes, Charset encoding) {
-
-        String text() {
-            int start = bytes.arrayOffset() + bytes.position();
-            return new String(bytes.array(), start, bytes.remaining(), encoding)
-                    .replace("\r\n", "\n")
-                    .replace('\r', '\n');
-        }
-
-        Reader reader() {
-            int start = bytes.arrayOffset() + bytes.position();
-            return new InputStreamReader(new ByteArrayInputStream(bytes.array(), start, bytes.remaining()), encoding);
-        }
-    }
-
-    private static Encoded load(String option, Path file, int maxBytes, Charset encoding) {
         String source = option + " " + file;
-        byte[] bytes = bytes(source, file, maxBytes);
-        for (Charset marked : MARKED) {
-            byte[] mark = "\uFEFF".getBytes(marked);
-            if (Arrays.equals(mark, 0, mark.length, bytes, 0, Math.min(mark.length, bytes.length))) {
-                ByteBuffer rest = ByteBuffer.wrap(bytes).position(mark.length);
-                return validate(source, rest, marked.equals(StandardCharsets.UTF_8) ? encoding : marked);
-            }
+        String text;
+        try {
+            text = decode(bytes(option, file, maxBytes), encoding);
+        } catch (IOException malformed) {
+            throw CommandFailed.usage(source + ": has bytes that are no valid text; save it as UTF-8");
         }
-        return validate(source, ByteBuffer.wrap(bytes), encoding);
+        if (text.indexOf(0) >= 0) {
+            // Properties would take any such text, and have none of its keys.
+            throw CommandFailed.usage(source + ": has NUL characters, so it is no text; save it as UTF-8");
+        }
+        return text.replace("\r\n", "\n").replace('\r', '\n');
     }
 
-    private static byte[] bytes(String source, Path file, int maxBytes) {
+    private static String decode(byte[] bytes, Charset encoding) throws IOException {
+        // The mark of UTF-8 does not override an encoding that the format prescribes.
+        ByteOrderMark utf8 = new ByteOrderMark(encoding.name(), 0xEF, 0xBB, 0xBF);
+        try (BOMInputStream in = BOMInputStream.builder()
+                .setByteArray(bytes)
+                .setByteOrderMarks(
+                        utf8,
+                        ByteOrderMark.UTF_16LE,
+                        ByteOrderMark.UTF_16BE,
+                        ByteOrderMark.UTF_32LE,
+                        ByteOrderMark.UTF_32BE)
+                .get()) {
+            return IOUtils.toString(new InputStreamReader(
+                    in, Charsets.toCharset(in.getBOMCharsetName(), encoding).newDecoder()));
+        }
+    }
+
+    /** As {@link #read(String, Path, int)}, for a parser that decodes the bytes itself. */
+    public static byte[] bytes(String option, Path file, int maxBytes) {
+        String source = option + " " + file;
         if (Files.isDirectory(file)) {
             throw unreadable(source, "it is a folder");
         }
@@ -105,26 +85,6 @@ public final class TextFile {
         } catch (IOException e) {
             throw unreadable(source, e.toString());
         }
-    }
-
-    private static Encoded validate(String source, ByteBuffer bytes, Charset encoding) {
-        CharsetDecoder decoder = encoding.newDecoder();
-        ByteBuffer rest = bytes.duplicate();
-        CharBuffer chars = CharBuffer.allocate(64 * KIB);
-        CoderResult result;
-        do {
-            result = decoder.decode(rest, chars.clear(), true);
-            if (chars.flip().toString().indexOf(0) >= 0) {
-                throw CommandFailed.usage(
-                        source + ": is binary, or UTF-16 without a byte-order mark; save it as UTF-8");
-            }
-        } while (result.isOverflow());
-        if (result.isError()) {
-            String valid = new Encoded(bytes.limit(rest.position()), encoding).text();
-            long line = 1 + valid.chars().filter(c -> c == '\n').count();
-            throw CommandFailed.usage(source + ": line " + line + " is not valid " + encoding + "; save it as UTF-8");
-        }
-        return new Encoded(bytes, encoding);
     }
 
     private static CommandFailed unreadable(String source, String cause) {

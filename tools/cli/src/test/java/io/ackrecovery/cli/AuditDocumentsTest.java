@@ -13,8 +13,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,7 +38,7 @@ class AuditDocumentsTest {
     AuditDocumentsTest() throws IOException {}
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
     void readsByteOrderMarksAndWindowsLineEnds(Charset encoding) throws IOException {
         Ran clean = merge(text);
         Files.writeString(file(), "\uFEFF" + text.replace("\n", "\r\n"), encoding);
@@ -110,6 +113,27 @@ class AuditDocumentsTest {
         assertRefused(
                 merge(document.toString().replace("\"numbers\"", "[" + "1,".repeat(3_000_000) + "1]")),
                 "more than 2097152 values");
+    }
+
+    /** The text has no end, so the refusal comes before the whole of it is parsed. */
+    @ParameterizedTest
+    @ValueSource(strings = {"{", "{\"version\":1,\"later\":{"})
+    void refusesThousandsOfDifferentKeysAtOnce(String start) throws IOException {
+        String keys = IntStream.range(0, 20_000)
+                .mapToObj(key -> "\"k" + key + "\":0,")
+                .collect(Collectors.joining());
+
+        assertRefused(merge(start + keys), "more than 10000 different keys");
+    }
+
+    @Test
+    void refusesBytesThatAreNoText() throws IOException {
+        log.put("subscription", "müller");
+        Files.writeString(file(), document.toString(), StandardCharsets.ISO_8859_1);
+        assertRefused(Ran.of("audit", "--merge", file().toString()), "not UTF-8 in line 1");
+
+        Files.write(file(), HexFormat.of().parseHex("0000feff0000007b7fffffff"));
+        assertRefused(Ran.of("audit", "--merge", file().toString()), "save it as UTF-8");
     }
 
     /** An eighth of the limit in an eighth of the heap. One letter outside ISO 8859-1 doubles the size of a String. */

@@ -34,10 +34,16 @@ class TextFileTest {
     }
 
     @Test
+    void theMarkOfUtf8DoesNotOverrideAPrescribedEncoding() throws IOException {
+        assertThat(TextFile.read("--file", saved("\uFEFFa=ü", UTF_8), TextFile.KIB, ISO_8859_1))
+                .isEqualTo("a=Ã¼");
+    }
+
+    @Test
     void namesFileAndCause() throws IOException {
         assertRefused(saved("a".repeat(1025), UTF_8), "is larger than the limit of 1 KiB");
-        assertRefused(saved("a\r\nü", ISO_8859_1), "line 2 is not valid UTF-8; save it as UTF-8");
-        assertRefused(saved("abc", UTF_16LE), "is binary, or UTF-16 without a byte-order mark; save it as UTF-8");
+        assertRefused(saved("a\r\nü", ISO_8859_1), "has bytes that are no valid text; save it as UTF-8");
+        assertRefused(saved("abc", UTF_16LE), "has NUL characters, so it is no text; save it as UTF-8");
         assertRefused(folder, "must be a readable file (it is a folder)");
         assertRefused(folder.resolve("none"), "must be a readable file (it does not exist)");
     }

@@ -2,6 +2,7 @@ package io.ackrecovery.cli.audit;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -13,14 +14,13 @@ import io.ackrecovery.cli.audit.LogReport.Kind;
 import io.ackrecovery.cli.hanging.HangingReport;
 import io.ackrecovery.operations.bookies.EmptiedBookies;
 import java.io.IOException;
-import java.io.Reader;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.Objects;
-import java.util.function.Supplier;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** A file with the JSON document of an audit by this version, an earlier one, or a later one with more fields. */
@@ -38,6 +38,9 @@ record AuditFile(Path file) {
     /** The limit for values in lists, which have no key. A log has few such values, for example its missing ledgers. */
     private static final int MAX_ELEMENTS = MAX_OBJECTS;
 
+    /** The keys of an audit are the names of its fields, about 100. Each new key is slow to parse. */
+    private static final int MAX_DIFFERENT_KEYS = 10_000;
+
     private static final long MAX_SECONDS = Duration.ofDays(365).toSeconds();
     private static final double MILLIS = 1_000;
     private static final JsonMapper MAPPER = JsonMapper.builder()
@@ -46,18 +49,9 @@ record AuditFile(Path file) {
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .build();
 
-    private record Header(int version) {}
-
     /** @throws CommandFailed naming the file and the cause */
     AuditReport read() {
-        Supplier<Reader> text = TextFile.readers("--merge", file, MAX_BYTES);
-        int version = parse(text.get(), Header.class).version();
-        require(version > 0, "version");
-        if (version != AuditReport.VERSION) {
-            throw invalid("the document has version " + version + "; merge it with the release that wrote it");
-        }
-        limitValues(text.get());
-        AuditReport report = parse(text.get(), AuditReport.class);
+        AuditReport report = parse(TextFile.bytes("--merge", file, MAX_BYTES));
         check(report);
         AuditScope unrecorded = report.shard() == null ? AuditScope.SUBSCRIPTIONS_ONLY : AuditScope.UNRECORDED;
         return AuditReport.of(
@@ -73,51 +67,58 @@ record AuditFile(Path file) {
                 report.bookies());
     }
 
-    /** The text is known to be valid JSON. */
-    private void limitValues(Reader text) {
-        try (JsonParser parser = MAPPER.createParser(text)) {
-            int objects = 0;
-            int strings = 0;
-            int elements = 0;
-            while (parser.nextToken() != null) {
-                if (parser.isExpectedStartObjectToken() && ++objects > MAX_OBJECTS) {
-                    throw malformed("it has more than " + MAX_OBJECTS + " objects");
-                }
-                if (parser.hasToken(JsonToken.VALUE_STRING) && ++strings > MAX_STRINGS) {
-                    throw malformed("it has more than " + MAX_STRINGS + " strings");
-                }
-                if (parser.currentToken().isScalarValue()
-                        && parser.getParsingContext().inArray()
-                        && ++elements > MAX_ELEMENTS) {
-                    throw malformed("its lists have more than " + MAX_ELEMENTS + " values");
-                }
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private <T> T parse(Reader text, Class<T> type) {
-        try (JsonParser parser = MAPPER.createParser(text)) {
-            if (parser.nextToken() == null) {
-                throw malformed("the file is empty");
-            }
-            if (!parser.isExpectedStartObjectToken()) {
-                throw malformed("it must be an object");
-            }
-            T document = MAPPER.readValue(parser, type);
+    private AuditReport parse(byte[] json) {
+        try (JsonParser parser = MAPPER.createParser(json)) {
+            int version = versionWithinLimits(parser);
             if (parser.nextToken() != null) {
                 throw invalid("a second document begins in line "
                         + parser.currentLocation().getLineNr() + "; write each audit to a file of its own");
             }
-            return document;
+            require(version > 0, "version");
+            if (version != AuditReport.VERSION) {
+                throw invalid("the document has version " + version + "; merge it with the release that wrote it");
+            }
+            return MAPPER.readValue(json, AuditReport.class);
         } catch (JsonMappingException e) {
             throw malformed(field(e) + " is invalid" + line(e));
         } catch (JsonProcessingException e) {
-            throw malformed("the JSON is invalid or incomplete" + line(e));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            // Jackson's message quotes the file, which may be another one with secrets.
+            throw malformed("the JSON is invalid, incomplete or not UTF-8" + line(e));
+        } catch (IOException undecodable) {
+            throw malformed("it has bytes that are no valid text; save it as UTF-8");
         }
+    }
+
+    /** Passes the document without building it, and returns its version, or 0 if it has none. */
+    private int versionWithinLimits(JsonParser parser) throws IOException {
+        if (parser.nextToken() != JsonToken.START_OBJECT) {
+            throw malformed(parser.hasCurrentToken() ? "it must be an object" : "the file is empty");
+        }
+        int version = 0;
+        int objects = 1;
+        int strings = 0;
+        int elements = 0;
+        Set<String> keys = new HashSet<>();
+        while (!parser.getParsingContext().inRoot()) {
+            JsonToken token = parser.nextToken();
+            JsonStreamContext place = parser.getParsingContext();
+            if (token == JsonToken.FIELD_NAME && keys.add(parser.currentName()) && keys.size() > MAX_DIFFERENT_KEYS) {
+                throw malformed("it has more than " + MAX_DIFFERENT_KEYS + " different keys");
+            }
+            if (token == JsonToken.START_OBJECT && ++objects > MAX_OBJECTS) {
+                throw malformed("it has more than " + MAX_OBJECTS + " objects");
+            }
+            if (token == JsonToken.VALUE_STRING && ++strings > MAX_STRINGS) {
+                throw malformed("it has more than " + MAX_STRINGS + " strings");
+            }
+            if (token.isScalarValue() && place.inArray() && ++elements > MAX_ELEMENTS) {
+                throw malformed("its lists have more than " + MAX_ELEMENTS + " values");
+            }
+            if (token.isScalarValue() && place.getNestingDepth() == 1 && "version".equals(place.getCurrentName())) {
+                version = parser.getValueAsInt();
+            }
+        }
+        return version;
     }
 
     private static String field(JsonMappingException failure) {
