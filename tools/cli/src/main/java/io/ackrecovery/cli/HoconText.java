@@ -5,10 +5,9 @@ import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** Prepares text for the HOCON parser, which recurses for each bracket and refuses a key without a value. */
+/** Prepares text for the HOCON parser, which has no limit on settings and refuses a key without a value. */
 final class HoconText {
 
-    private static final int MAX_NESTING = 100;
     private static final Set<String> SEPARATORS = Set.of("=", ":");
     private static final Set<String> COUNTED = Set.of("=", ":", "{", "${");
 
@@ -28,22 +27,6 @@ final class HoconText {
                 .results()
                 .filter(token -> !text.startsWith("#", token.start()) && !text.startsWith("//", token.start()))
                 .toList();
-    }
-
-    void refuseDeepNesting(String source) {
-        int depth = 0;
-        for (MatchResult token : tokens) {
-            depth += switch (token.group()) {
-                case "{", "[", "${" -> 1;
-                case "}", "]" -> -1;
-                default -> 0;
-            };
-            if (depth > MAX_NESTING) {
-                long line = text.substring(0, token.end()).lines().count();
-                throw CommandFailed.usage("%s: line %d has brackets nested more than %d deep; close or remove them"
-                        .formatted(source, line, MAX_NESTING));
-            }
-        }
     }
 
     /** The number of settings, sections and substitutions. */

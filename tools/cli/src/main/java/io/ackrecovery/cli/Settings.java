@@ -46,9 +46,9 @@ public final class Settings {
         try {
             return merge(file, overrides, defaults);
         } catch (StackOverflowError | OutOfMemoryError e) {
-            // The HOCON library limits neither the parts of a key nor the expansion of substitutions.
+            // The HOCON library limits neither brackets, nor the parts of a key, nor the expansion of substitutions.
             throw CommandFailed.usage((file == null ? "--set" : "--config " + file + " or --set")
-                    + ": keys or substitutions are nested too deeply; write each setting as KEY = VALUE");
+                    + ": brackets, keys or substitutions are nested too deeply; write each setting as KEY = VALUE");
         }
     }
 

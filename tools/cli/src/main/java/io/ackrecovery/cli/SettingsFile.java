@@ -77,7 +77,6 @@ final class SettingsFile implements ConfigIncluder, ConfigIncluderFile {
             return ConfigFactory.parseString(text, options);
         }
         HoconText hocon = new HoconText(text);
-        hocon.refuseDeepNesting("--config " + file);
         totals.add(file, hocon.settings());
         return ConfigFactory.parseString(
                 options.getSyntax() == ConfigSyntax.JSON ? text : hocon.withEmptyValues(), options);

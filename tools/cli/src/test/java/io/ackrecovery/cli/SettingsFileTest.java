@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
@@ -113,11 +114,11 @@ class SettingsFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"[", "{a", "${"})
-    void refusesDeepNesting(String level) {
+    @CsvSource({"[, nested too deeply", "{a, limit of 5000", "${, limit of 5000"})
+    void refusesDeepNesting(String level, String cause) {
         assertThatThrownBy(() -> load("\npekko.a = " + level.repeat(400_000)))
                 .isInstanceOf(CommandFailed.class)
-                .hasMessageContainingAll("my.conf: line 2", "nested");
+                .hasMessageContainingAll("my.conf", cause);
     }
 
     @Test
