@@ -6,6 +6,7 @@ import io.ackrecovery.supervisor.permit.PermitLease;
 import io.ackrecovery.supervisor.permit.PermitShare;
 import io.ackrecovery.supervisor.permit.PermitUse;
 import io.ackrecovery.supervisor.permit.Permits;
+import io.ackrecovery.supervisor.permit.Reminder;
 import io.ackrecovery.supervisor.permit.RetryProbes;
 import io.ackrecovery.supervisor.policy.FailurePolicy;
 import io.ackrecovery.supervisor.policy.Ticker;
@@ -88,9 +89,21 @@ public final class RecoverySupervisor {
             context.getLog().debug("Failure policy:\n{}", policy.toMarkdown());
             PhaseCounts phases = new PhaseCounts();
             RecoveryObserver guarded = RecoveryObserver.all(phases, observer);
-            Permits permits = new Permits(context.getSelf(), timers, settings, share, retries, ticker);
+            Permits permits = new Permits(
+                    new Reminder<>(context.getSelf(), timers, new PermitsDue()),
+                    new Reminder<>(context.getSelf(), timers, new LeaseExceeded()),
+                    new Permits.Settings(
+                            settings.maxPermits(),
+                            settings.maxRetryPermits(),
+                            settings.stalledAfter(),
+                            settings.paceRetries()),
+                    share,
+                    retries,
+                    ticker);
             OutageBreaker breaker = new OutageBreaker(settings.outage(), settings.maxRecoveries());
-            RetryProbes probes = new RetryProbes(timers, settings.outage().probeInterval());
+            RetryProbes probes = new RetryProbes(
+                    new Reminder<>(context.getSelf(), timers, new ProbesDue()),
+                    settings.outage().probeInterval());
             OutageWatch outage = new OutageWatch(breaker, permits, guarded, probes, ticker);
             WakeUps wakeUps = new WakeUps(timers, settings.pacing().backoff(), ticker);
             RecoveryChildren<R> children = new RecoveryChildren<>(context, factory);

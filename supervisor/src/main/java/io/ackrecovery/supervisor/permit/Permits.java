@@ -1,9 +1,5 @@
 package io.ackrecovery.supervisor.permit;
 
-import io.ackrecovery.supervisor.RecoverySupervisor.Command;
-import io.ackrecovery.supervisor.RecoverySupervisor.LeaseExceeded;
-import io.ackrecovery.supervisor.RecoverySupervisor.PermitsDue;
-import io.ackrecovery.supervisor.SupervisorSettings;
 import io.ackrecovery.supervisor.policy.Ticker;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,20 +7,22 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * Grants the permits for attempts. Recoveries that have failed have separate permits, so that they never delay one that has not.
  * Urgent recoveries have as many permits of both kinds to themselves, which no lease limits or counts.
  *
- * <p>A part of the supervisor; only used on its thread. Permits are granted only by {@link #grant}. This class sends {@link PermitsDue} to
+ * <p>A part of the supervisor; only used on its thread. Permits are granted only by {@link #grant}. This class sends {@code PermitsDue} to
  * the supervisor when a permit may be available, and the supervisor then calls {@code grant}. So no permit is granted while the supervisor
  * is still handling the message that released one.
  */
 public final class Permits {
-    private final ActorRef<Command> supervisor;
-    private final TimerScheduler<Command> timers;
+
+    /** The supervisor's settings of the same names. */
+    public record Settings(int maxPermits, int maxRetryPermits, Duration stalledAfter, boolean paceRetries) {}
+
+    private final Reminder<?> permitsDue;
+    private final Reminder<?> leaseExceeded;
     private final Ticker ticker;
     private final PermitQueue first;
     private final PermitQueue retries;
@@ -45,15 +43,15 @@ public final class Permits {
      * @param retryShare limit for recoveries that have failed, without a lease
      */
     public Permits(
-            ActorRef<Command> supervisor,
-            TimerScheduler<Command> timers,
-            SupervisorSettings settings,
+            Reminder<?> permitsDue,
+            Reminder<?> leaseExceeded,
+            Settings settings,
             PermitShare share,
             PermitShare retryShare,
             Ticker ticker) {
         long stalledAfter = settings.stalledAfter().toNanos();
-        this.supervisor = supervisor;
-        this.timers = timers;
+        this.permitsDue = permitsDue;
+        this.leaseExceeded = leaseExceeded;
         this.ticker = ticker;
         this.leasesOnlyRetries = share.equals(PermitShare.UNLIMITED) && !retryShare.equals(PermitShare.UNLIMITED);
         this.maxEnding = settings.maxPermits();
@@ -158,9 +156,8 @@ public final class Permits {
             first.lease(lease);
         }
         retries.lease(lease.ofRetries());
-        LeaseExceeded exceeded = new LeaseExceeded();
         long until = lease.expiresAt() + lease.attemptLimit().toNanos() - ticker.nanos();
-        timers.startSingleTimer(exceeded, exceeded, Duration.ofNanos(Math.max(1, until)));
+        leaseExceeded.sendAfter(Duration.ofNanos(Math.max(1, until)));
     }
 
     /** Returns the attempts that must end because their lease has expired. They hold their permits until they have ended. */
@@ -189,13 +186,12 @@ public final class Permits {
         due = false;
         List<String> granted =
                 queues.stream().flatMap(queue -> queue.grant().stream()).toList();
-        PermitsDue more = new PermitsDue();
         long until =
                 queues.stream().mapToLong(PermitQueue::nanosToNextPermit).min().orElseThrow();
         if (until == Long.MAX_VALUE) {
-            timers.cancel(more);
+            permitsDue.cancelTimer();
         } else {
-            timers.startSingleTimer(more, more, Duration.ofNanos(until));
+            permitsDue.sendAfter(Duration.ofNanos(until));
         }
         return granted;
     }
@@ -218,7 +214,7 @@ public final class Permits {
     private void notifySupervisor() {
         if (!due) {
             due = true;
-            supervisor.tell(new PermitsDue());
+            permitsDue.sendNow();
         }
     }
 }

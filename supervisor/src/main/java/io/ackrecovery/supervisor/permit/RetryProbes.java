@@ -1,12 +1,9 @@
 package io.ackrecovery.supervisor.permit;
 
-import io.ackrecovery.supervisor.RecoverySupervisor.Command;
-import io.ackrecovery.supervisor.RecoverySupervisor.ProbesDue;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * Selects the recoveries that retry sooner than {@code backoff.max} during an outage: one per {@code outage.probe-interval}, out of those whose backoff has passed.
@@ -14,15 +11,15 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * here.
  */
 public final class RetryProbes {
-    private final TimerScheduler<Command> timers;
+    private final Reminder<?> probesDue;
     private final Duration interval;
     /** Number of failures by recovery, in order of arrival. */
     private final Map<String, Integer> waiting = new LinkedHashMap<>();
 
     private boolean pausing;
 
-    public RetryProbes(TimerScheduler<Command> timers, Duration interval) {
-        this.timers = timers;
+    public RetryProbes(Reminder<?> probesDue, Duration interval) {
+        this.probesDue = probesDue;
         this.interval = interval;
     }
 
@@ -56,16 +53,11 @@ public final class RetryProbes {
 
     /** Releases all waiting recoveries because a probe succeeded. */
     void releaseAll() {
-        schedule(Duration.ZERO);
+        probesDue.sendAfter(Duration.ZERO);
     }
 
     private void pause() {
         pausing = true;
-        schedule(interval);
-    }
-
-    private void schedule(Duration delay) {
-        ProbesDue due = new ProbesDue();
-        timers.startSingleTimer(due, due, delay);
+        probesDue.sendAfter(interval);
     }
 }
