@@ -76,7 +76,7 @@ public class TakeoverSimulationTest {
                 new Mutation(
                         "send every read at once",
                         Path.of("bookkeeper-io/src/main/java/io/ackrecovery/log/internal/Window.java"),
-                        "if (fits(turn, blocked != null, share, maxBytes)) {",
+                        "if (fits(all, ofGroup, limit.get(share), maxBytes)) {",
                         "if (true) {"),
                 Mutation.inSupervisor(
                         "SupervisedRecovery",
