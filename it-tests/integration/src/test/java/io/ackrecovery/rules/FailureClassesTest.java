@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.operations.advice.Advice;
+import io.ackrecovery.operations.advice.FailureAdvice;
 import io.ackrecovery.operations.advice.Problem;
 import io.ackrecovery.store.PendingAckFailurePolicy;
 import io.ackrecovery.store.replay.ReplayTargetBusy;
@@ -83,7 +84,10 @@ class FailureClassesTest {
     }
 
     private static String advice(Problem problem, boolean isRetrying) {
-        return Advice.of(problem, Advice.Log.unnamed(LogKind.PENDING_ACKS), new Advice.Known(isRetrying, false, null))
+        return FailureAdvice.of(
+                        problem,
+                        Advice.Log.unnamed(LogKind.PENDING_ACKS),
+                        new FailureAdvice.Known(isRetrying, false, null))
                 .text();
     }
 

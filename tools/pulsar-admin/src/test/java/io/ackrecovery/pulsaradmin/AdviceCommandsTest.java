@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.operations.advice.Advice;
+import io.ackrecovery.operations.advice.FailureAdvice;
 import io.ackrecovery.operations.advice.Problem;
 import io.ackrecovery.store.internal.CleanUp;
 import java.util.Iterator;
@@ -25,7 +26,8 @@ class AdviceCommandsTest {
             Advice.Log log = new Advice.Log(kind, "persistent://t/n/orders", kind == LogKind.PENDING_ACKS ? "s" : null);
             for (int known = 0; known < 4; known++) {
                 boolean isRetrying = known < 2;
-                List<Advice.Step> steps = Advice.of(problem, log, new Advice.Known(isRetrying, known % 2 == 0, 7L))
+                List<Advice.Step> steps = FailureAdvice.of(
+                                problem, log, new FailureAdvice.Known(isRetrying, known % 2 == 0, 7L))
                         .steps();
 
                 assertThat(steps).isNotEmpty().doesNotHaveDuplicates();

@@ -331,10 +331,10 @@ class FindingsTest {
                 .put("outcome", ruling.outcome().toString())
                 .put("decision", ruling.decision().map(Decision::toString).orElse(null))
                 .put("reason", ruling.reason())
-                .put("unexamined", ruling.unexamined().orElse(null))
+                .put("unexamined", EndAdvice.of(ruling).unexamined().orElse(null))
                 .put("needsSearch", ruling.needsSearch())
                 .put("idMayBeReused", ruling.idMayBeReused());
-        EndAdvice advice = ruling.advice();
+        EndAdvice advice = EndAdvice.of(ruling);
         ObjectNode words = view.putObject("advice")
                 .putPOJO("explanation", advice.explanation())
                 .putPOJO("notes", advice.notes());
@@ -351,7 +351,7 @@ class FindingsTest {
             view.putObject(decision.toString())
                     .put("refusal", end.refusal().orElse(null))
                     .put("acknowledgements", end.acknowledgements().toString())
-                    .put("effect", end.effect() + " " + Advice.more(ruling.section()))
+                    .put("effect", advice.effectWithCautions(decision) + " " + Advice.more(advice.section()))
                     .put("withheld", !ruling.offers(decision));
         }
         return view;

@@ -6,6 +6,7 @@ import io.ackrecovery.admin.hanging.HangingReport;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.operations.advice.Caution;
+import io.ackrecovery.operations.advice.EndAdvice;
 import io.ackrecovery.operations.hanging.Ruling;
 import io.ackrecovery.pulsar.cluster.BrokerPeers;
 import io.ackrecovery.pulsar.guard.BypassedGuards;
@@ -144,7 +145,7 @@ record LocalSummary(
         return report.transactions().stream()
                 .map(HangingReport.Hanging::facts)
                 .distinct()
-                .flatMap(facts -> Ruling.of(Requests.facts(facts), cleanUp).advice().cautions().stream())
+                .flatMap(facts -> EndAdvice.of(Ruling.of(Requests.facts(facts), cleanUp)).cautions().stream())
                 .filter(Caution::lasts)
                 .distinct()
                 .sorted()

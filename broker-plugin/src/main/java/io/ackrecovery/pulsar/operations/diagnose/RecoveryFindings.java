@@ -5,6 +5,7 @@ import io.ackrecovery.log.bookkeeper.SnapshotDamage;
 import io.ackrecovery.operations.advice.Advice;
 import io.ackrecovery.operations.advice.BookieAdvice;
 import io.ackrecovery.operations.advice.BookieAdvice.Disks;
+import io.ackrecovery.operations.advice.FailureAdvice;
 import io.ackrecovery.operations.advice.NewLedgerAdvice;
 import io.ackrecovery.operations.advice.Problem;
 import io.ackrecovery.operations.advice.SnapshotAdvice;
@@ -170,14 +171,14 @@ record RecoveryFindings(Observations seen, long now) {
     static Advice advice(RecoveryFacts recovery, Failure failure, CleanUp cleanUp) {
         Advice.Log log = Advice.Log.of(
                 recovery.log(), recovery.topic().isEmpty() ? null : recovery.topic(), recovery.subscription());
-        Advice.Known known = new Advice.Known(
+        FailureAdvice.Known known = new FailureAdvice.Known(
                 recovery.phase() != RecoveryPhase.STOPPED,
                 failure.skippable(),
                 failure.ledger(),
                 failure.disks(),
                 cleanUp);
         return failure.tieredStorage() == null
-                ? Advice.of(failure.problem(), log, known)
+                ? FailureAdvice.of(failure.problem(), log, known)
                 : new TieredStorageAdvice(failure.tieredStorage()).forRecovery(failure.problem(), log, known);
     }
 

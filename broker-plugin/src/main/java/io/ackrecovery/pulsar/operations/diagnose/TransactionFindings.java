@@ -210,7 +210,7 @@ record TransactionFindings(Observations seen, long now) {
 
     private Draft withEnds(Draft draft, Transaction transaction) {
         Ruling ruling = ruling(transaction, seen.cleanUp());
-        draft.section(ruling.section());
+        draft.section(EndAdvice.of(ruling).section());
         if (ruling.isGivenUp()) {
             return undeliverable(draft.detail("An operator has ended it."));
         }
@@ -230,7 +230,7 @@ record TransactionFindings(Observations seen, long now) {
                     .lasts();
         }
         draft.detail("Decision: " + ruling.outcome() + ". Evidence: " + ruling.reason() + ".");
-        EndAdvice advice = ruling.advice();
+        EndAdvice advice = EndAdvice.of(ruling);
         advice.explanation().forEach(draft::detail);
         List<String> topics = Stream.concat(
                         transaction.holds().stream().map(Hold::topic),

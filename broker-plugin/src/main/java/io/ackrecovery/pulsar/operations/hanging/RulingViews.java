@@ -15,13 +15,13 @@ final class RulingViews {
     private RulingViews() {}
 
     static AdvisedRuling of(Ruling ruling) {
-        EndAdvice advice = ruling.advice();
+        EndAdvice advice = EndAdvice.of(ruling);
         return new AdvisedRuling(
                 new RulingView(
                         ruling.outcome().toString(),
                         ruling.decision().map(Decision::toString).orElse(null),
                         ruling.reason(),
-                        ruling.unexamined().orElse(null),
+                        advice.unexamined().orElse(null),
                         ruling.needsSearch(),
                         view(ruling, Decision.COMMIT),
                         view(ruling, Decision.ABORT),
@@ -36,11 +36,12 @@ final class RulingViews {
     }
 
     private static RulingView.End view(Ruling ruling, Decision decision) {
+        EndAdvice advice = EndAdvice.of(ruling);
         Ruling.End end = ruling.end(decision);
         return new RulingView.End(
                 end.refusal().orElse(null),
                 end.acknowledgements().toString(),
-                end.effect() + " " + Advice.more(ruling.section()),
+                advice.effectWithCautions(decision) + " " + Advice.more(advice.section()),
                 !ruling.offers(decision));
     }
 

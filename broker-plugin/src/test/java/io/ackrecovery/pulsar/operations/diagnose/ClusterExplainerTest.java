@@ -12,6 +12,7 @@ import io.ackrecovery.admin.recoveries.Json;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.operations.advice.Advice;
 import io.ackrecovery.operations.advice.BookieAdvice;
+import io.ackrecovery.operations.advice.FailureAdvice;
 import io.ackrecovery.operations.advice.Problem;
 import io.ackrecovery.operations.bookies.EmptiedBookies;
 import io.ackrecovery.pulsar.operations.diagnose.BrokerFacts.Held;
@@ -158,10 +159,10 @@ class ClusterExplainerTest {
 
         assertThat(explain().findings().get(0).steps())
                 .extracting(Step::text)
-                .isEqualTo(Advice.of(
+                .isEqualTo(FailureAdvice.of(
                                 problem,
                                 Advice.Log.of(stopped.log(), null, null),
-                                new Advice.Known(false, true, 7L, BookieAdvice.Disks.KNOWN, CleanUp.UNKNOWN))
+                                new FailureAdvice.Known(false, true, 7L, BookieAdvice.Disks.KNOWN, CleanUp.UNKNOWN))
                         .steps()
                         .stream()
                         .map(Advice.Step::text)

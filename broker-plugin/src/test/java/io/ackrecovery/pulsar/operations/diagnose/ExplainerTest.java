@@ -14,6 +14,8 @@ import io.ackrecovery.operations.advice.AdminCommands;
 import io.ackrecovery.operations.advice.Advice;
 import io.ackrecovery.operations.advice.BookieAdvice;
 import io.ackrecovery.operations.advice.CursorAdvice;
+import io.ackrecovery.operations.advice.EndAdvice;
+import io.ackrecovery.operations.advice.FailureAdvice;
 import io.ackrecovery.operations.advice.Problem;
 import io.ackrecovery.operations.bookies.CopyFacts;
 import io.ackrecovery.operations.hanging.Fact;
@@ -195,10 +197,10 @@ class ExplainerTest {
             Ruling ruling = Ruling.of(EnumSet.of(coordinator, recorded, Fact.MESSAGES_OPEN));
             Finding found = only(cause);
             assertThat(commands(found)).isEqualTo(ruling.commands(ID, List.of(TOPIC), false));
-            assertThat(found.details()).containsSequence(ruling.advice().explanation());
+            assertThat(found.details()).containsSequence(EndAdvice.of(ruling).explanation());
             assertThat(ruling.offered())
                     .allSatisfy(end -> assertThat(found.details().toString())
-                            .contains(ruling.advice().effect(end).split("(?<=[.]) ", -1)));
+                            .contains(EndAdvice.of(ruling).effect(end).split("(?<=[.]) ", -1)));
         }
     }
 
@@ -280,10 +282,11 @@ class ExplainerTest {
         for (String log : List.of("log", BUFFER, LogKind.logOfCoordinator(0))) {
             String subscription = log.equals("log") ? "s" : null;
             recovering(recovery(log, TOPIC, subscription, RecoveryPhase.STOPPED, problem));
-            Advice advice = Advice.of(
+            Advice advice = FailureAdvice.of(
                     problem,
                     Advice.Log.of(log, TOPIC, subscription),
-                    new Advice.Known(false, problem == Problem.LOST, 44L, BookieAdvice.Disks.KNOWN, CleanUp.UNKNOWN));
+                    new FailureAdvice.Known(
+                            false, problem == Problem.LOST, 44L, BookieAdvice.Disks.KNOWN, CleanUp.UNKNOWN));
 
             assertThat(only("recovery_stopped").steps())
                     .isEqualTo(advice.steps().stream()

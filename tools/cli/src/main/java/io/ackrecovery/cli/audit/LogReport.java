@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogNaming;
 import io.ackrecovery.operations.advice.Advice;
+import io.ackrecovery.operations.advice.FailureAdvice;
 import io.ackrecovery.operations.advice.OfflineAdvice;
 import io.ackrecovery.operations.survey.FoundLog;
 import io.ackrecovery.supervisor.status.Gap;
@@ -148,8 +149,8 @@ record LogReport(
             default -> new Advice.Log(LogKind.COORDINATOR, LogNaming.coordinatorTopic(log), null);
         };
         return cause.loss()
-                .map(problem ->
-                        Advice.of(problem, failed, Advice.Known.offline(problem, namesLedger ? cause.ledger() : null)));
+                .map(problem -> FailureAdvice.of(
+                        problem, failed, FailureAdvice.Known.offline(problem, namesLedger ? cause.ledger() : null)));
     }
 
     /** Topic and subscription if known, otherwise the name of the log. */

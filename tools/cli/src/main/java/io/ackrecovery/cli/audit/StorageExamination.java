@@ -10,6 +10,7 @@ import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.operations.advice.Advice;
 import io.ackrecovery.operations.advice.BookieAdvice;
 import io.ackrecovery.operations.advice.BookieAdvice.Disks;
+import io.ackrecovery.operations.advice.FailureAdvice;
 import io.ackrecovery.operations.advice.Problem;
 import io.ackrecovery.operations.bookies.CopyChecks;
 import io.ackrecovery.operations.bookies.CopyFacts;
@@ -62,10 +63,10 @@ final class StorageExamination {
     }
 
     private static String remedy(FoundLog log, Problem problem, CopyFacts copies, List<String> toRepair) {
-        return Advice.of(
+        return FailureAdvice.of(
                         problem,
                         Advice.Log.unnamed(log.kind()),
-                        new Advice.Known(false, false, copies.ledger(), Disks.of(copies), CleanUp.UNKNOWN))
+                        new FailureAdvice.Known(false, false, copies.ledger(), Disks.of(copies), CleanUp.UNKNOWN))
                 .steps()
                 .stream()
                 .map(step -> step.equals(BookieAdvice.REPAIR) ? BookieAdvice.toRepair(toRepair) : step)

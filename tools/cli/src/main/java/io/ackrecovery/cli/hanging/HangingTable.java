@@ -3,6 +3,7 @@ package io.ackrecovery.cli.hanging;
 import io.ackrecovery.cli.Colors;
 import io.ackrecovery.cli.internal.ReportText;
 import io.ackrecovery.operations.advice.Advice;
+import io.ackrecovery.operations.advice.EndAdvice;
 import io.ackrecovery.operations.hanging.Ruling;
 import java.io.PrintWriter;
 import java.util.Comparator;
@@ -64,7 +65,11 @@ public record HangingTable(PrintWriter out, Colors paint, boolean all) {
     /** Equal for transactions that share their explanation. */
     private static List<Object> explanation(HangingTransaction found) {
         Ruling ruling = found.ruling();
-        return List.of(found.kind(), ruling.reason(), ruling.advice().explanation(), ruling.section());
+        return List.of(
+                found.kind(),
+                ruling.reason(),
+                EndAdvice.of(ruling).explanation(),
+                EndAdvice.of(ruling).section());
     }
 
     /** Each transaction has its own paragraph after the explanation, so that no block of commands ends several. */
@@ -78,19 +83,19 @@ public record HangingTable(PrintWriter out, Colors paint, boolean all) {
         Ruling ruling = first.ruling();
         text.sentences(label("decision"), ruling.outcome().toString());
         text.sentences(label("evidence"), ruling.reason());
-        ruling.advice().explanation().forEach(paragraph -> text.sentences(label("note"), paragraph));
+        EndAdvice.of(ruling).explanation().forEach(paragraph -> text.sentences(label("note"), paragraph));
         for (HangingTransaction found : same) {
             out.println();
             printTransaction(text, found);
             if (!sharesWhy) {
                 text.sentences(label("why"), found.why());
             }
-            for (Advice.Step step : found.ruling().advice().steps(found.commands())) {
+            for (Advice.Step step : EndAdvice.of(found.ruling()).steps(found.commands())) {
                 text.sentences(label("remedy"), step.text());
                 text.command(label("end"), Objects.requireNonNull(step.command()));
             }
         }
-        text.sentences(label("more"), ruling.section());
+        text.sentences(label("more"), EndAdvice.of(ruling).section());
         out.println();
     }
 

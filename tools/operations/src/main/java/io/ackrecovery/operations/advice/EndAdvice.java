@@ -31,6 +31,10 @@ public record EndAdvice(Ruling ruling, TransactionFacts facts, Optional<String> 
 
     private static final String JUMPS = "The coordinator's counter jumps far beyond this id, unless it already has.";
 
+    public static EndAdvice of(Ruling ruling) {
+        return new EndAdvice(ruling, ruling.facts(), ruling.reasonToRelease(), ruling.cleanUp());
+    }
+
     /** The paragraphs to read before any command: the notes, the cautions, and what each offered end does. */
     public List<String> explanation() {
         List<String> paragraphs = new ArrayList<>(notes());
@@ -154,19 +158,22 @@ public record EndAdvice(Ruling ruling, TransactionFacts facts, Optional<String> 
         return facts.is(Fact.IN_DOUBT) ? "docs/hanging.md#transactions-in-doubt" : "docs/hanging.md#find-and-end-them";
     }
 
-    /** For {@link Ruling#unexamined}. Programs that know only that text and one of the next two get every caution. */
+    /**
+     * Where the transaction may have participants or a decision that were not examined, and what to do first, as sentences.
+     * Programs that know only this text and one of the next two get every caution.
+     */
     public Optional<String> unexamined() {
         return joined(
                 Stream.concat(cautions().stream().filter(ABOUT_ORIGIN::contains).map(Caution::line), notes().stream()));
     }
 
-    /** For {@link Ruling.End#effect}. */
+    /** What this end does, with the cautions that {@link #unexamined} lacks. */
     public String effectWithCautions(Decision end) {
         return joined(Stream.concat(Stream.of(effect(end)), beyondOrigin(cautions(List.of(end)))))
                 .orElseThrow();
     }
 
-    /** For {@link Ruling#warning}. */
+    /** What an offered end does beyond this transaction, for an output that lacks {@link #effectWithCautions}. */
     public Optional<String> warning() {
         boolean jumps = ruling.offered().stream().anyMatch(this::announcesJump);
         return joined(Stream.concat(jumps ? Stream.of(JUMPS) : Stream.empty(), beyondOrigin(cautions())));

@@ -24,7 +24,7 @@ public final class OfflineAdvice {
         Long ledger = cause instanceof LogLoss loss && loss.gap() != null
                 ? (Long) loss.gap().first().ledgerId()
                 : null;
-        return Advice.of(problem, Advice.Log.unnamed(kind), Advice.Known.offline(problem, ledger))
+        return FailureAdvice.of(problem, Advice.Log.unnamed(kind), FailureAdvice.Known.offline(problem, ledger))
                 .text();
     }
 

@@ -31,7 +31,7 @@ public record TieredStorageAdvice(String storage) {
                 + SHARED);
     }
 
-    public Advice forRecovery(Problem problem, Advice.Log log, Advice.Known known) {
+    public Advice forRecovery(Problem problem, Advice.Log log, FailureAdvice.Known known) {
         List<Step> steps = new ArrayList<>();
         if (known.isRetrying()) {
             String afterChange = log.kind() == LogKind.TRANSACTION_BUFFER

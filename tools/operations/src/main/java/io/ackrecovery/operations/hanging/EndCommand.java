@@ -13,7 +13,7 @@ public final class EndCommand {
     /**
      * What to check first.
      *
-     * @deprecated {@link Ruling.End#effect} gives the consequence of each command
+     * @deprecated {@code EndAdvice} gives the consequence of each command
      */
     @Deprecated
     public static final String BEFORE_END = "Without --yes, the command only shows what it would do. If no decision is"

@@ -24,7 +24,6 @@ import static io.ackrecovery.operations.hanging.Fact.TIMED_OUT;
 import static io.ackrecovery.store.internal.Decision.ABORT;
 import static io.ackrecovery.store.internal.Decision.COMMIT;
 
-import io.ackrecovery.operations.advice.EndAdvice;
 import io.ackrecovery.store.internal.CleanUp;
 import io.ackrecovery.store.internal.Decision;
 import io.ackrecovery.store.record.TxnId;
@@ -38,7 +37,7 @@ import java.util.stream.Stream;
 /**
  * The only rule for ending a transaction: a pure function of the facts. Brokers, {@code audit} and {@code pulsar-admin}
  * collect facts and decide nothing themselves. Its words are in {@code Clauses} and {@code Refusals}, and what an
- * operator should do is in {@link #advice}.
+ * operator should do is in {@code EndAdvice}.
  */
 public final class Ruling {
 
@@ -63,10 +62,9 @@ public final class Ruling {
      *
      * @param refusal why the command must do nothing, with the remedy
      * @param acknowledgements the decision for the subscriptions
-     * @param effect the same for people, as a sentence
      * @param isBinding whether to store the decision for the participants that the command does not reach
      */
-    public record End(Optional<String> refusal, Decision acknowledgements, String effect, boolean isBinding) {}
+    public record End(Optional<String> refusal, Decision acknowledgements, boolean isBinding) {}
 
     /** @param evidence clauses, the one that decides first */
     private record Basis(Outcome outcome, Optional<Decision> decision, List<String> evidence) {
@@ -245,24 +243,12 @@ public final class Ruling {
                 : basis.plus(idMayBeReused(), Clauses.REUSED).evidence();
     }
 
-    /** What the tools say about the ends. Its type is internal, and no part of the API. */
-    public EndAdvice advice() {
-        return new EndAdvice(this, facts, reasonToRelease(), cleanUp);
+    public TransactionFacts facts() {
+        return facts;
     }
 
-    /** The section of the manual with the steps and the rarer cases, relative to the release. */
-    public String section() {
-        return advice().section();
-    }
-
-    /** Where the transaction may have participants or a decision that were not examined, and what to do first, as sentences. */
-    public Optional<String> unexamined() {
-        return advice().unexamined();
-    }
-
-    /** What an offered end does beyond this transaction, for an output that has {@link #unexamined} but lacks {@link End#effect}. */
-    public Optional<String> warning() {
-        return advice().warning();
+    public CleanUp cleanUp() {
+        return cleanUp;
     }
 
     /** Whether a command should search all logs. Records that lie after a marker need no search. */
@@ -309,14 +295,13 @@ public final class Ruling {
     }
 
     public End end(Decision wanted) {
-        String effect = advice().effectWithCautions(wanted);
         if (wanted == ABORT) {
             boolean isBinding = claimsId(ABORT) && (!facts.isIncomplete() || facts.has(LOSS_ACCEPTED));
-            return new End(refusal(ABORT, riskOfAbort()), ABORT, effect, isBinding);
+            return new End(refusal(ABORT, riskOfAbort()), ABORT, isBinding);
         }
         return reasonToRelease().isPresent()
-                ? new End(refusal(COMMIT, Optional.empty()), ABORT, effect, claimsId(COMMIT))
-                : new End(refusal(COMMIT, riskOfAcknowledging()), COMMIT, effect, claimsId(COMMIT));
+                ? new End(refusal(COMMIT, Optional.empty()), ABORT, claimsId(COMMIT))
+                : new End(refusal(COMMIT, riskOfAcknowledging()), COMMIT, claimsId(COMMIT));
     }
 
     /**
@@ -380,8 +365,8 @@ public final class Ruling {
                 Refusals.unrecovered(facts));
     }
 
-    /** In doubt, a message is delivered again rather than lost. */
-    private Optional<String> reasonToRelease() {
+    /** Why a commit releases the acknowledgements, as a clause. In doubt, a message is delivered again rather than lost. */
+    public Optional<String> reasonToRelease() {
         if (facts.has(ACKS_LATE)) {
             return Optional.of(Clauses.ACKS_LATE);
         }

@@ -34,7 +34,7 @@ class CautionTest {
                 .map(name -> Fact.named(name).orElseThrow())
                 .collect(Collectors.toSet());
 
-        assertThat(names(Ruling.of(facts, cleanUp).advice().cautions())).isEqualTo(lasting);
+        assertThat(names(EndAdvice.of(Ruling.of(facts, cleanUp)).cautions())).isEqualTo(lasting);
     }
 
     @ParameterizedTest

@@ -21,6 +21,7 @@ import static io.ackrecovery.store.internal.Decision.ABORT;
 import static io.ackrecovery.store.internal.Decision.COMMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ackrecovery.operations.advice.EndAdvice;
 import io.ackrecovery.store.internal.Decision;
 import io.ackrecovery.store.record.TxnId;
 import java.util.BitSet;
@@ -149,7 +150,7 @@ class RulingTest {
                             && (!facts.contains(SEARCHED_ALL) || (allows(lost, COMMIT) && allows(lost, ABORT)))
                     : lost.end(COMMIT).acknowledgements() == intact.end(COMMIT).acknowledgements()
                             && ends(end -> allows(lost, end)).equals(ends(end -> allows(intact, end)));
-            return isAsExpected && lost.unexamined().orElseThrow().contains("has lost entries");
+            return isAsExpected && EndAdvice.of(lost).unexamined().orElseThrow().contains("has lost entries");
         });
     }
 
@@ -191,9 +192,9 @@ class RulingTest {
                 .as("as earlier extensions parse it")
                 .allMatch(command -> command.contains(" --commit "));
         assertThat(List.of(
-                        ruling.end(COMMIT).effect(),
-                        ruling.end(ABORT).effect(),
-                        ruling.warning().orElse("")))
+                        EndAdvice.of(ruling).effectWithCautions(COMMIT),
+                        EndAdvice.of(ruling).effectWithCautions(ABORT),
+                        EndAdvice.of(ruling).warning().orElse("")))
                 .allMatch(text -> (text.contains("uncommitted") && text.contains("would hide")) == mayBeReused);
         assertThat(ends(end -> allows(ruling, end))).isEqualTo("commit");
     }
@@ -242,8 +243,10 @@ class RulingTest {
                             .allMatch(end -> missing.end(end)
                                             .refusal()
                                             .equals(existing.end(end).refusal())
-                                    && !missing.end(end).effect().contains("jumps"))
-                    && !missing.advice().explanation().toString().contains("jumps");
+                                    && !EndAdvice.of(missing)
+                                            .effectWithCautions(end)
+                                            .contains("jumps"))
+                    && !EndAdvice.of(missing).explanation().toString().contains("jumps");
         });
     }
 

@@ -2,6 +2,7 @@ package io.ackrecovery.pulsar.operations.hanging.check;
 
 import io.ackrecovery.admin.hanging.HangingReport;
 import io.ackrecovery.admin.hanging.Participant;
+import io.ackrecovery.operations.advice.EndAdvice;
 import io.ackrecovery.operations.hanging.Fact;
 import io.ackrecovery.operations.hanging.HangingKind;
 import io.ackrecovery.operations.hanging.Ruling;
@@ -260,7 +261,7 @@ final class TrackedTransaction {
                 Fact.names(all.facts()),
                 ruling.reason(),
                 ruling.outcome().toString(),
-                Stream.concat(ruling.unexamined().stream(), ruling.warning().stream())
+                Stream.concat(EndAdvice.of(ruling).unexamined().stream(), EndAdvice.of(ruling).warning().stream())
                         .toList());
     }
 }

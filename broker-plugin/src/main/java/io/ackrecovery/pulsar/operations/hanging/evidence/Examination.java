@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.operations.hanging.evidence;
 import io.ackrecovery.admin.hanging.EndPreview;
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.admin.recoveries.Refusal;
+import io.ackrecovery.operations.advice.EndAdvice;
 import io.ackrecovery.operations.hanging.Fact;
 import io.ackrecovery.operations.hanging.Ruling;
 import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorAnswer;
@@ -104,14 +105,15 @@ public record Examination(
             notes.add(ruling.reason());
         }
         // Earlier versions of pulsar-admin print only the notes.
+        EndAdvice advice = EndAdvice.of(ruling);
         Ruling.End commit = ruling.end(Decision.COMMIT);
         if (commit.refusal().isEmpty()
                 && commit.acknowledgements() == Decision.ABORT
                 && holders.stream().anyMatch(LoadedSubscription.class::isInstance)) {
-            notes.add(commit.effect());
+            notes.add(advice.effectWithCautions(Decision.COMMIT));
         }
-        ruling.unexamined().ifPresent(notes::add);
-        ruling.warning()
+        advice.unexamined().ifPresent(notes::add);
+        advice.warning()
                 .filter(warning -> notes.stream().noneMatch(note -> note.contains(warning)))
                 .ifPresent(notes::add);
         if (coordinatorAnswer instanceof CoordinatorAnswer.NotKnown answer) {
