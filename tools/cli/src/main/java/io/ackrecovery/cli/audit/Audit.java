@@ -7,7 +7,7 @@ import io.ackrecovery.cli.MeteredLogs;
 import io.ackrecovery.cli.PulsarClusterOptions;
 import io.ackrecovery.cli.Replays;
 import io.ackrecovery.cli.hanging.HangingCheck;
-import io.ackrecovery.cli.hanging.HangingReport;
+import io.ackrecovery.cli.hanging.HangingComparison;
 import io.ackrecovery.cli.hanging.Suspects;
 import io.ackrecovery.cli.internal.TopicEntries;
 import io.ackrecovery.log.LogException;
@@ -64,7 +64,7 @@ record Audit(
                 bookies = bookies(cluster);
             }
             progress.comparing();
-            HangingReport hanging = check.run(suspects);
+            HangingComparison hanging = check.run(suspects);
             return AuditReport.of(
                     options.address().metadataUrl(),
                     options.shard(),

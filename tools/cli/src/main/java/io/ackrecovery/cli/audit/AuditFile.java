@@ -11,7 +11,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.ackrecovery.cli.CommandFailed;
 import io.ackrecovery.cli.TextFile;
 import io.ackrecovery.cli.audit.LogReport.Kind;
-import io.ackrecovery.cli.hanging.HangingReport;
+import io.ackrecovery.cli.hanging.HangingComparison;
 import io.ackrecovery.operations.bookies.EmptiedBookies;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -62,7 +62,7 @@ record AuditFile(Path file) {
                 Instant.parse(report.begun()),
                 Duration.ofMillis(Math.round(report.seconds() * MILLIS)),
                 report.logs(),
-                Objects.requireNonNullElse(report.hanging(), HangingReport.UNRECORDED),
+                Objects.requireNonNullElse(report.hanging(), HangingComparison.UNRECORDED),
                 Objects.requireNonNullElse(report.emptiedBookies(), EmptiedBookies.NONE),
                 report.bookies());
     }

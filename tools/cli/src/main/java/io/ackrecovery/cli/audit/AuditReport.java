@@ -3,7 +3,7 @@ package io.ackrecovery.cli.audit;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.ackrecovery.cli.ExitCode;
 import io.ackrecovery.cli.audit.LogReport.Kind;
-import io.ackrecovery.cli.hanging.HangingReport;
+import io.ackrecovery.cli.hanging.HangingComparison;
 import io.ackrecovery.operations.advice.BookieAdvice;
 import io.ackrecovery.operations.bookies.EmptiedBookies;
 import java.time.Duration;
@@ -36,7 +36,7 @@ record AuditReport(
         long orphanBytes,
         Long entriesPerSecond,
         List<LogReport> logs,
-        HangingReport hanging,
+        HangingComparison hanging,
         List<DamagedSnapshots> damagedSnapshots,
         String repairCommand,
         EmptiedBookies emptiedBookies,
@@ -53,7 +53,7 @@ record AuditReport(
             Instant started,
             Duration duration,
             List<LogReport> logs,
-            HangingReport hanging,
+            HangingComparison hanging,
             EmptiedBookies emptied,
             BookieStates bookies) {
         long read = logs.stream()

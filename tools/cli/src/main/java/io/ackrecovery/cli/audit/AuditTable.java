@@ -3,7 +3,7 @@ package io.ackrecovery.cli.audit;
 import io.ackrecovery.cli.Colors;
 import io.ackrecovery.cli.TerminalText;
 import io.ackrecovery.cli.audit.LogReport.Kind;
-import io.ackrecovery.cli.hanging.HangingReport;
+import io.ackrecovery.cli.hanging.HangingComparison;
 import io.ackrecovery.cli.hanging.HangingTable;
 import io.ackrecovery.cli.internal.ReportText;
 import io.ackrecovery.cli.internal.TopicEntries;
@@ -87,7 +87,7 @@ final class AuditTable {
         hanging.print(report.hanging(), text.width());
 
         summary(report);
-        if (report.scope().omitsTopicEntries() && report.hanging().equals(HangingReport.NONE)) {
+        if (report.scope().omitsTopicEntries() && report.hanging().equals(HangingComparison.NONE)) {
             out.println("No hanging transaction was found in subscriptions and coordinators.");
             out.println("For loaded topics, run: pulsar-admin ack-recovery find-hanging");
         } else {

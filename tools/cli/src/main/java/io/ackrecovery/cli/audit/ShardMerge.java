@@ -1,7 +1,7 @@
 package io.ackrecovery.cli.audit;
 
 import io.ackrecovery.cli.CommandFailed;
-import io.ackrecovery.cli.hanging.HangingReport;
+import io.ackrecovery.cli.hanging.HangingComparison;
 import io.ackrecovery.operations.bookies.EmptiedBookies;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -99,7 +99,7 @@ final class ShardMerge {
                 started,
                 Duration.between(started, ended),
                 logs,
-                HangingReport.merge(shards.stream()
+                HangingComparison.merge(shards.stream()
                         .sorted(Comparator.comparing(ShardMerge::ended))
                         .map(AuditReport::hanging)
                         .toList()),

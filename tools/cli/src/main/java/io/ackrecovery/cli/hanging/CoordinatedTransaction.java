@@ -27,12 +27,12 @@ record CoordinatedTransaction(
         LogPosition first,
         Optional<Instant> begun,
         Optional<Instant> due,
-        Set<Participant> participants) {
+        Set<ParticipantId> participants) {
 
     static CoordinatedTransaction of(Unfinished transaction) throws MalformedRecord {
         Optional<Instant> begun = Optional.empty();
         Optional<Instant> due = Optional.empty();
-        Set<Participant> participants = new HashSet<>();
+        Set<ParticipantId> participants = new HashSet<>();
         for (CoordinatorRecord record : transaction.records()) {
             CoordinatorDetails details = CoordinatorDetails.of(record);
             if (record.operation() == Operation.NEW) {
@@ -42,8 +42,8 @@ record CoordinatedTransaction(
                 // The timeout is skipped with the beginning, so the last activity takes its place.
                 due = details.written();
             }
-            details.topics().forEach(topic -> participants.add(Participant.named(topic, null)));
-            details.subscriptions().forEach(one -> participants.add(Participant.named(one.topic(), one.name())));
+            details.topics().forEach(topic -> participants.add(ParticipantId.named(topic, null)));
+            details.subscriptions().forEach(one -> participants.add(ParticipantId.named(one.topic(), one.name())));
         }
         CoordinatorRecord first = transaction.records().get(0);
         return new CoordinatedTransaction(

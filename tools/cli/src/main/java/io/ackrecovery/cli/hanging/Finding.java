@@ -30,7 +30,7 @@ record Finding(
         TxnId id,
         HangingKind kind,
         Optional<CoordinatedTransaction> logged,
-        Map<Participant, ParticipantState> participants,
+        Map<ParticipantId, ParticipantState> participants,
         Optional<Decision> ofOperator,
         Set<Fact> scalable,
         Absence absence) {

@@ -47,14 +47,14 @@ public final class HangingCheck {
     }
 
     /** Call this after all logs of the suspects were read. What cannot be read now is reported as not known. */
-    public HangingReport run(Suspects suspects) throws InterruptedException {
+    public HangingComparison run(Suspects suspects) throws InterruptedException {
         Set<String> notKnown = ConcurrentHashMap.newKeySet();
         notKnown.addAll(suspects.notKnown());
         Instant started = clock.instant();
         List<Finding> first = look(suspects, notKnown);
         List<Finding> confirmed = first.isEmpty() ? first : confirm(first, notKnown);
         Instant now = clock.instant();
-        return new HangingReport(
+        return new HangingComparison(
                 confirmed.stream().map(finding -> finding.report(started, now)).toList(), List.copyOf(notKnown));
     }
 

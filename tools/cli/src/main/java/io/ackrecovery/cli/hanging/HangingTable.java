@@ -26,12 +26,12 @@ public record HangingTable(PrintWriter out, Colors paint, boolean all) {
     private static final int FEW_PARTICIPANTS = 4;
 
     /** Prints nothing if nothing hangs and everything is known. */
-    public void print(HangingReport report) {
+    public void print(HangingComparison report) {
         print(report, ReportText.of(out).width());
     }
 
     /** Wraps sentences at this width. */
-    public void print(HangingReport report, int width) {
+    public void print(HangingComparison report, int width) {
         ReportText text = new ReportText(out, width);
         List<HangingTransaction> oldest = report.transactions().stream()
                 .sorted(Comparator.comparingLong(HangingTransaction::atLeastSeconds)
@@ -46,12 +46,12 @@ public record HangingTable(PrintWriter out, Colors paint, boolean all) {
             out.println("These commands need the plug-in.");
         }
         list(report.notKnown(), SHORT_LIST, what -> text.sentences("", "Not known: " + what));
-        if (!report.equals(HangingReport.NONE)) {
+        if (!report.equals(HangingComparison.NONE)) {
             out.println();
         }
     }
 
-    public void printConclusion(HangingReport report) {
+    public void printConclusion(HangingComparison report) {
         int count = report.transactions().size();
         if (count > 0) {
             out.println(paint.bad(count == 1 ? "1 transaction is hanging." : count + " transactions are hanging."));

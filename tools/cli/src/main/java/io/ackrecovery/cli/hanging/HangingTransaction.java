@@ -144,7 +144,7 @@ public record HangingTransaction(
 
     /** @param reports what several shards report about one transaction, from the earliest to the latest */
     static HangingTransaction merge(List<HangingTransaction> reports) {
-        Map<Participant, ParticipantReport> participants = new TreeMap<>();
+        Map<ParticipantId, ParticipantReport> participants = new TreeMap<>();
         reports.forEach(report -> report.participants.forEach(one -> participants.put(one.participant(), one)));
         List<Long> atMost = reports.stream()
                 .flatMap(report -> Stream.ofNullable(report.atMostSeconds))

@@ -70,7 +70,7 @@ final class Look {
         });
         Map<TxnId, Set<Fact>> scalable = scalable(candidates);
         candidates.removeIf(each -> !scalable.containsKey(each.id()));
-        Map<Participant, ParticipantState> states = participants(candidates);
+        Map<ParticipantId, ParticipantState> states = participants(candidates);
         Map<TxnId, Decision> decisions = decisions(candidates);
         Map<Long, TransactionCounter> counters = counters(candidates);
         return candidates.stream()
@@ -119,11 +119,11 @@ final class Look {
     }
 
     private record Candidate(
-            TxnId id, HangingKind kind, Optional<CoordinatedTransaction> logged, Set<Participant> participants) {
+            TxnId id, HangingKind kind, Optional<CoordinatedTransaction> logged, Set<ParticipantId> participants) {
 
         static Optional<Candidate> of(
-                TxnId id, List<Participant> openIn, Optional<CoordinatedTransaction> logged, Instant late) {
-            Set<Participant> participants = new HashSet<>(openIn);
+                TxnId id, List<ParticipantId> openIn, Optional<CoordinatedTransaction> logged, Instant late) {
+            Set<ParticipantId> participants = new HashSet<>(openIn);
             logged.ifPresent(transaction -> participants.addAll(transaction.participants()));
             boolean isLate = logged.isPresent() && logged.get().wasDueBefore(late);
             return HangingKind.of(logged.map(CoordinatedTransaction::status), isLate)
@@ -131,11 +131,11 @@ final class Look {
         }
 
         Finding with(
-                Map<Participant, ParticipantState> states,
+                Map<ParticipantId, ParticipantState> states,
                 Map<TxnId, Decision> decisions,
                 Set<Fact> scalable,
                 Finding.Absence absence) {
-            Map<Participant, ParticipantState> own = new TreeMap<>();
+            Map<ParticipantId, ParticipantState> own = new TreeMap<>();
             participants.forEach(participant -> own.put(participant, Objects.requireNonNull(states.get(participant))));
             return new Finding(id, kind, logged, own, Optional.ofNullable(decisions.get(id)), scalable, absence);
         }
@@ -170,15 +170,15 @@ final class Look {
         return read;
     }
 
-    private Map<Participant, ParticipantState> participants(List<Candidate> candidates) throws InterruptedException {
-        Map<Participant, Set<TxnId>> wanted = new TreeMap<>();
+    private Map<ParticipantId, ParticipantState> participants(List<Candidate> candidates) throws InterruptedException {
+        Map<ParticipantId, Set<TxnId>> wanted = new TreeMap<>();
         for (Candidate candidate : candidates) {
             candidate
                     .participants()
                     .forEach(participant -> wanted.computeIfAbsent(participant, first -> new HashSet<>())
                             .add(candidate.id()));
         }
-        Map<Participant, ParticipantState> states = new ConcurrentHashMap<>();
+        Map<ParticipantId, ParticipantState> states = new ConcurrentHashMap<>();
         forEach(
                 List.copyOf(wanted.entrySet()),
                 each -> logs.participant(each.getKey(), each.getValue())

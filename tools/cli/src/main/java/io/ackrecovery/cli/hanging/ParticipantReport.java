@@ -38,7 +38,7 @@ public record ParticipantReport(
         Objects.requireNonNull(detail, "detail");
     }
 
-    static ParticipantReport of(TxnId transaction, Participant participant, ParticipantState state) {
+    static ParticipantReport of(TxnId transaction, ParticipantId participant, ParticipantState state) {
         if (state instanceof ParticipantState.Read read) {
             Hold hold = read.holds().get(transaction);
             String markers = read.of(transaction).markers().stream()
@@ -75,11 +75,11 @@ public record ParticipantReport(
         };
     }
 
-    private static ParticipantReport of(Participant participant, State state, String detail) {
+    private static ParticipantReport of(ParticipantId participant, State state, String detail) {
         return new ParticipantReport(participant.topic(), participant.subscription(), state, null, detail);
     }
 
-    Participant participant() {
-        return new Participant(topic, subscription);
+    ParticipantId participant() {
+        return new ParticipantId(topic, subscription);
     }
 }

@@ -146,7 +146,7 @@ final class StoredTransactionLogs implements TransactionLogs {
     }
 
     @Override
-    public CompletionStage<ParticipantState> participant(Participant participant, Set<TxnId> wanted) {
+    public CompletionStage<ParticipantState> participant(ParticipantId participant, Set<TxnId> wanted) {
         if (!participant.isPersistent()) {
             return CompletableFuture.completedFuture(new ParticipantState.Absent(ParticipantLog.Missing.TOPIC));
         }
@@ -159,7 +159,7 @@ final class StoredTransactionLogs implements TransactionLogs {
         return findAndRead(participant, wanted);
     }
 
-    private CompletionStage<ParticipantState> findAndRead(Participant participant, Set<TxnId> wanted) {
+    private CompletionStage<ParticipantState> findAndRead(ParticipantId participant, Set<TxnId> wanted) {
         return limited(cluster.participant(participant.topic(), Optional.ofNullable(participant.subscription()))
                 .thenCompose(found -> found instanceof ParticipantLog.Present present
                         ? read(present.log(), wanted)

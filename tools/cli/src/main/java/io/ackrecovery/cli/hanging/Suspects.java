@@ -21,7 +21,7 @@ public final class Suspects {
     private static final int LIMIT = 100_000;
 
     private final int limit;
-    private final Map<TxnId, List<Participant>> open = new HashMap<>();
+    private final Map<TxnId, List<ParticipantId>> open = new HashMap<>();
     private final Set<Long> searched = new HashSet<>();
     private final Set<Long> unreadable = new HashSet<>();
     private final Set<String> notKnown = new TreeSet<>();
@@ -39,7 +39,7 @@ public final class Suspects {
     public synchronized void addRead(FoundLog log, List<OpenTransaction> transactions) {
         coordinatorOf(log).ifPresent(searched::add);
         log.topic().ifPresent(topic -> {
-            Participant participant = new Participant(
+            ParticipantId participant = new ParticipantId(
                     topic, log.subscription().map(FoundLog.Subscription::name).orElse(null));
             transactions.forEach(transaction -> add(transaction.txnId(), List.of(participant)));
         });
@@ -60,7 +60,7 @@ public final class Suspects {
     }
 
     /** Returns false if the transaction does not fit within {@link #LIMIT}. */
-    synchronized boolean add(TxnId transaction, List<Participant> openIn) {
+    synchronized boolean add(TxnId transaction, List<ParticipantId> openIn) {
         if (size >= limit) {
             notKnown.add(
                     "open transactions beyond the first " + limit + "; audit fewer logs, with a filter or --shard");
@@ -89,7 +89,7 @@ public final class Suspects {
     }
 
     /** Each transaction with the participants in which it was open. */
-    synchronized Map<TxnId, List<Participant>> transactions() {
+    synchronized Map<TxnId, List<ParticipantId>> transactions() {
         return new TreeMap<>(open);
     }
 

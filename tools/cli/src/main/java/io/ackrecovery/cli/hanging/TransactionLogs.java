@@ -45,7 +45,7 @@ interface TransactionLogs extends AutoCloseable {
 
     CompletionStage<KeptIds> kept(long coordinator);
 
-    CompletionStage<ParticipantState> participant(Participant participant, Set<TxnId> wanted);
+    CompletionStage<ParticipantState> participant(ParticipantId participant, Set<TxnId> wanted);
 
     /** The decision that an operator has stored for this transaction. */
     CompletionStage<Optional<Decision>> decision(TxnId transaction);

@@ -2,7 +2,7 @@ package io.ackrecovery.cli.inspect;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.ackrecovery.cli.ExitCode;
-import io.ackrecovery.cli.hanging.HangingReport;
+import io.ackrecovery.cli.hanging.HangingComparison;
 import java.util.List;
 
 /**
@@ -44,14 +44,14 @@ record InspectReport(
         Long entriesAfterCheckpoint,
         List<OpenTransactionReport> openTransactions,
         List<EntryRecords> records,
-        HangingReport hanging) {
+        HangingComparison hanging) {
 
     static final int VERSION = 1;
 
     /** The records of one entry as text. */
     record EntryRecords(String entry, List<String> records) {}
 
-    InspectReport with(HangingReport found) {
+    InspectReport with(HangingComparison found) {
 
         return new InspectReport(
                 version,

@@ -9,8 +9,8 @@ import io.ackrecovery.cli.PulsarClusterOptions;
 import io.ackrecovery.cli.Replays;
 import io.ackrecovery.cli.TransactionReplay;
 import io.ackrecovery.cli.hanging.HangingCheck;
+import io.ackrecovery.cli.hanging.HangingComparison;
 import io.ackrecovery.cli.hanging.HangingOptions;
-import io.ackrecovery.cli.hanging.HangingReport;
 import io.ackrecovery.cli.hanging.LogAccess;
 import io.ackrecovery.cli.hanging.Suspects;
 import io.ackrecovery.cli.internal.TopicEntries;
@@ -81,7 +81,7 @@ record Inspection(ClusterAddress address, TopicEntries topicEntries, LogSelectio
                 }
             }
         }
-        HangingReport compared = check.run(suspects);
+        HangingComparison compared = check.run(suspects);
         return reports.stream()
                 .map(report -> used.contains(report.source()) ? report.with(compared) : report)
                 .toList();

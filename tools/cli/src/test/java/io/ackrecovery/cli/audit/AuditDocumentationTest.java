@@ -2,7 +2,7 @@ package io.ackrecovery.cli.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ackrecovery.cli.hanging.HangingReport;
+import io.ackrecovery.cli.hanging.HangingComparison;
 import io.ackrecovery.cli.hanging.HangingTransaction;
 import io.ackrecovery.cli.hanging.ParticipantReport;
 import io.ackrecovery.operations.bookies.EmptiedBookies;
@@ -43,7 +43,7 @@ class AuditDocumentationTest {
                 Arguments.of("inspect: loss", of("Loss")),
                 Arguments.of("inspect: openTransaction", of("OpenTransactionReport")),
                 Arguments.of("inspect: record", of("InspectReport$EntryRecords")),
-                Arguments.of("hanging", HangingReport.class),
+                Arguments.of("hanging", HangingComparison.class),
                 Arguments.of("hanging: transaction", HangingTransaction.class),
                 Arguments.of("hanging: participant", ParticipantReport.class),
                 Arguments.of("entry", of("EntryReport")),

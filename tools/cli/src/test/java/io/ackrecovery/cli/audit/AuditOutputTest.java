@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.cli.Colors;
 import io.ackrecovery.cli.audit.LogReport.Kind;
-import io.ackrecovery.cli.hanging.HangingReport;
+import io.ackrecovery.cli.hanging.HangingComparison;
 import io.ackrecovery.cli.hanging.HangingTransaction;
 import io.ackrecovery.cli.hanging.ParticipantReport;
 import io.ackrecovery.cli.internal.ReportText;
@@ -66,20 +66,26 @@ class AuditOutputTest {
         compare(
                 "emptied",
                 Set.of(),
-                HangingReport.NONE,
+                HangingComparison.NONE,
                 new EmptiedBookies(one, one, 3, 0, List.of(), List.of(), null),
                 HEALTHY);
     }
 
     @Test
     void aLoadNeedsWritableBookies() throws IOException {
-        compare("read-only", Set.of(), HangingReport.NONE, EmptiedBookies.NONE, new BookieStates(0, 2, 0), HEALTHY);
-        compare("one-read-only", Set.of(), HangingReport.NONE, EmptiedBookies.NONE, new BookieStates(1, 1, 0), HEALTHY);
+        compare("read-only", Set.of(), HangingComparison.NONE, EmptiedBookies.NONE, new BookieStates(0, 2, 0), HEALTHY);
+        compare(
+                "one-read-only",
+                Set.of(),
+                HangingComparison.NONE,
+                EmptiedBookies.NONE,
+                new BookieStates(1, 1, 0),
+                HEALTHY);
     }
 
     @Test
     void aBookieIsNotCleared() throws IOException {
-        compare("bookie", Set.of("bk1:3181"), HangingReport.NONE, EmptiedBookies.NONE, HEALTHY);
+        compare("bookie", Set.of("bk1:3181"), HangingComparison.NONE, EmptiedBookies.NONE, HEALTHY);
     }
 
     @Test
@@ -112,7 +118,7 @@ class AuditOutputTest {
             case TRANSACTION_BUFFER -> log(Kind.topic, null, lost(52), null);
             case COORDINATOR -> log(Kind.coordinator, null, lost(52), null);
         };
-        String output = print(Set.of(), HangingReport.NONE, EmptiedBookies.NONE, WRITABLE, stops);
+        String output = print(Set.of(), HangingComparison.NONE, EmptiedBookies.NONE, WRITABLE, stops);
 
         assertThat(cautionsBefore("pulsar-admin ack-recovery skip", output)).isEqualTo(cautions);
     }
@@ -125,7 +131,7 @@ class AuditOutputTest {
                 .collect(Collectors.joining(" "));
     }
 
-    private static HangingReport hanging(int count, String names) {
+    private static HangingComparison hanging(int count, String names) {
         Set<Fact> facts = Stream.of(names.split(" ", -1))
                 .map(name -> Fact.named(name).orElseThrow())
                 .collect(Collectors.toSet());
@@ -144,7 +150,7 @@ class AuditOutputTest {
                         Ruling.of(facts).commands(id, List.of(TOPIC), false),
                         Fact.names(facts)))
                 .toList();
-        return new HangingReport(all, List.of());
+        return new HangingComparison(all, List.of());
     }
 
     private static CauseReport lost(long ledger, String... toRepair) {
@@ -191,11 +197,11 @@ class AuditOutputTest {
     }
 
     private static void compare(String name, LogReport... logs) throws IOException {
-        compare(name, Set.of(), HangingReport.NONE, EmptiedBookies.NONE, logs);
+        compare(name, Set.of(), HangingComparison.NONE, EmptiedBookies.NONE, logs);
     }
 
     private static void compare(
-            String name, Set<String> bookies, HangingReport hanging, EmptiedBookies emptied, LogReport... logs)
+            String name, Set<String> bookies, HangingComparison hanging, EmptiedBookies emptied, LogReport... logs)
             throws IOException {
         compare(name, bookies, hanging, emptied, WRITABLE, logs);
     }
@@ -203,7 +209,7 @@ class AuditOutputTest {
     private static void compare(
             String name,
             Set<String> bookies,
-            HangingReport hanging,
+            HangingComparison hanging,
             EmptiedBookies emptied,
             BookieStates states,
             LogReport... logs)
@@ -218,7 +224,7 @@ class AuditOutputTest {
 
     private static String print(
             Set<String> bookies,
-            HangingReport hanging,
+            HangingComparison hanging,
             EmptiedBookies emptied,
             BookieStates states,
             LogReport... logs) {

@@ -6,7 +6,7 @@ import io.ackrecovery.cli.Colors;
 import io.ackrecovery.cli.ExitCode;
 import io.ackrecovery.cli.ProgressLine;
 import io.ackrecovery.cli.audit.LogReport.Kind;
-import io.ackrecovery.cli.hanging.HangingReport;
+import io.ackrecovery.cli.hanging.HangingComparison;
 import io.ackrecovery.cli.internal.ReportText;
 import io.ackrecovery.log.EntryLost;
 import io.ackrecovery.log.LedgerLost;
@@ -78,7 +78,7 @@ class AuditReportTest {
                 Instant.EPOCH,
                 Duration.ofMillis(1_500),
                 List.of(logs),
-                HangingReport.NONE,
+                HangingComparison.NONE,
                 EmptiedBookies.NONE,
                 null);
     }

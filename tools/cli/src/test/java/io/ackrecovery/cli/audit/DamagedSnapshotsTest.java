@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ackrecovery.cli.ExitCode;
 import io.ackrecovery.cli.audit.SnapshotReport.Loss;
-import io.ackrecovery.cli.hanging.HangingReport;
+import io.ackrecovery.cli.hanging.HangingComparison;
 import io.ackrecovery.log.bookkeeper.SnapshotDamage.Part;
 import io.ackrecovery.operations.bookies.EmptiedBookies;
 import io.ackrecovery.operations.survey.LogFilter;
@@ -104,7 +104,7 @@ class DamagedSnapshotsTest {
                 Instant.EPOCH,
                 Duration.ZERO,
                 List.of(logs),
-                HangingReport.NONE,
+                HangingComparison.NONE,
                 EmptiedBookies.NONE,
                 null);
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ackrecovery.cli.CommandFailed;
 import io.ackrecovery.cli.JsonOutput;
-import io.ackrecovery.cli.hanging.HangingReport;
+import io.ackrecovery.cli.hanging.HangingComparison;
 import io.ackrecovery.cli.internal.TopicEntries;
 import io.ackrecovery.operations.bookies.EmptiedBookies;
 import io.ackrecovery.operations.survey.LogFilter;
@@ -53,7 +53,7 @@ class ShardMergeTest {
                 BEGUN,
                 Duration.ZERO,
                 List.of(),
-                HangingReport.NONE,
+                HangingComparison.NONE,
                 emptied,
                 null);
 
@@ -102,7 +102,7 @@ class ShardMergeTest {
                             BEGUN,
                             Duration.ZERO,
                             List.of(),
-                            HangingReport.NONE,
+                            HangingComparison.NONE,
                             EmptiedBookies.NONE,
                             null));
             assertRejected("--merge " + file + ": has another filter", one, file);
@@ -142,7 +142,7 @@ class ShardMergeTest {
                 begun,
                 Duration.ofSeconds(seconds),
                 List.of(logs),
-                HangingReport.NONE,
+                HangingComparison.NONE,
                 EmptiedBookies.NONE,
                 null);
     }

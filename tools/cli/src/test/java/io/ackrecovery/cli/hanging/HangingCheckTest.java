@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HangingCheckTest {
 
     private static final TxnId ID = new TxnId(3, 7);
-    private static final Participant TOPIC = new Participant("persistent://t/n/out", null);
+    private static final ParticipantId TOPIC = new ParticipantId("persistent://t/n/out", null);
     private static final Instant START = Instant.parse("2026-01-02T03:04:05Z");
     private static final Duration GRACE = Duration.ofMinutes(1);
 
@@ -55,7 +55,7 @@ class HangingCheckTest {
     void noEndIsOfferedWhileAScalableRecordCannotBeRead() throws Exception {
         scalable = CompletableFuture.failedFuture(new IllegalStateException("no answer"));
 
-        HangingReport report = check();
+        HangingComparison report = check();
 
         assertThat(report.transactions()).isEmpty();
         assertThat(report.notKnown()).singleElement().asString().contains("no answer");
@@ -79,7 +79,7 @@ class HangingCheckTest {
         log(status, false, 59);
         beforeStep.put(1, () -> now = now.plusSeconds(600));
 
-        assertThat(check()).isEqualTo(HangingReport.NONE);
+        assertThat(check()).isEqualTo(HangingComparison.NONE);
         assertThat(pauses).isZero();
     }
 
@@ -122,14 +122,14 @@ class HangingCheckTest {
             coordinator.clear();
         });
 
-        assertThat(check()).isEqualTo(HangingReport.NONE);
+        assertThat(check()).isEqualTo(HangingComparison.NONE);
     }
 
     @Test
     void aLeftoverThatTheBrokerRemovesBeforeTheSecondLookIsNoFinding() throws Exception {
         beforeStep.put(5, holds::clear);
 
-        assertThat(check()).isEqualTo(HangingReport.NONE);
+        assertThat(check()).isEqualTo(HangingComparison.NONE);
         assertThat(pauses).isOne();
     }
 
@@ -167,13 +167,13 @@ class HangingCheckTest {
             holds.put(new TxnId(4, i), holds.get(ID));
         }
 
-        HangingReport report = check(many);
+        HangingComparison report = check(many);
 
         assertThat(report.transactions()).hasSize(10_000);
         assertThat(report.notKnown()).singleElement().asString().contains("beyond the first 10000");
     }
 
-    private static void assertNotKnown(HangingReport report, String why) {
+    private static void assertNotKnown(HangingComparison report, String why) {
         assertThat(report.transactions()).isEmpty();
         assertThat(report.notKnown()).singleElement().asString().contains(why);
     }
@@ -197,11 +197,11 @@ class HangingCheckTest {
                 Set.of(TOPIC)));
     }
 
-    private HangingReport check() throws InterruptedException {
+    private HangingComparison check() throws InterruptedException {
         return check(new Suspects());
     }
 
-    private HangingReport check(Suspects suspects) throws InterruptedException {
+    private HangingComparison check(Suspects suspects) throws InterruptedException {
         suspects.add(ID, List.of(TOPIC));
         HangingCheck.Pause pause = () -> {
             pauses++;
@@ -234,7 +234,7 @@ class HangingCheckTest {
         }
 
         @Override
-        public CompletionStage<ParticipantState> participant(Participant participant, Set<TxnId> wanted) {
+        public CompletionStage<ParticipantState> participant(ParticipantId participant, Set<TxnId> wanted) {
             return read(() -> new ParticipantState.Read(Map.copyOf(holds), Map.copyOf(markers), false, false));
         }
 

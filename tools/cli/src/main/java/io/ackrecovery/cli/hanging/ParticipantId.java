@@ -9,17 +9,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param topic the full name, with the partition
  */
-record Participant(String topic, @Nullable String subscription) implements Comparable<Participant> {
+record ParticipantId(String topic, @Nullable String subscription) implements Comparable<ParticipantId> {
 
-    private static final Comparator<Participant> ORDER = Comparator.comparing(Participant::topic)
-            .thenComparing(Participant::subscription, Comparator.nullsFirst(Comparator.naturalOrder()));
+    private static final Comparator<ParticipantId> ORDER = Comparator.comparing(ParticipantId::topic)
+            .thenComparing(ParticipantId::subscription, Comparator.nullsFirst(Comparator.naturalOrder()));
 
     /** A client may give its coordinator a short topic name, or the name of a topic that is not persistent. */
-    static Participant named(String topic, @Nullable String subscription) {
+    static ParticipantId named(String topic, @Nullable String subscription) {
         try {
-            return new Participant(TopicNames.fullName(topic), subscription);
+            return new ParticipantId(TopicNames.fullName(topic), subscription);
         } catch (IllegalArgumentException notPersistent) {
-            return new Participant(topic, subscription);
+            return new ParticipantId(topic, subscription);
         }
     }
 
@@ -28,7 +28,7 @@ record Participant(String topic, @Nullable String subscription) implements Compa
     }
 
     @Override
-    public int compareTo(Participant other) {
+    public int compareTo(ParticipantId other) {
         return ORDER.compare(this, other);
     }
 

@@ -14,32 +14,32 @@ import java.util.stream.Collectors;
  * @param transactions ordered by id
  * @param notKnown which transactions could not be compared, and why
  */
-public record HangingReport(List<HangingTransaction> transactions, List<String> notKnown) {
+public record HangingComparison(List<HangingTransaction> transactions, List<String> notKnown) {
 
-    public static final HangingReport NONE = new HangingReport(List.of(), List.of());
+    public static final HangingComparison NONE = new HangingComparison(List.of(), List.of());
 
     /** The report for an older document, which has no field {@code hanging}. */
-    public static final HangingReport UNRECORDED = new HangingReport(
+    public static final HangingComparison UNRECORDED = new HangingComparison(
             List.of(), List.of("transactions in a document of an earlier version, which did not compare the logs"));
 
-    public HangingReport {
+    public HangingComparison {
         transactions = List.copyOf(transactions);
         notKnown = List.copyOf(new TreeSet<>(notKnown));
     }
 
     /** @param shards the reports of the shards, from the earliest to the latest */
-    public static HangingReport merge(List<HangingReport> shards) {
+    public static HangingComparison merge(List<HangingComparison> shards) {
         Map<TxnId, List<HangingTransaction>> reports = shards.stream()
                 .flatMap(shard -> shard.transactions.stream())
                 .collect(Collectors.groupingBy(HangingTransaction::id, TreeMap::new, Collectors.toList()));
-        return new HangingReport(
+        return new HangingComparison(
                 reports.values().stream().map(HangingTransaction::merge).toList(),
                 shards.stream().flatMap(shard -> shard.notKnown.stream()).toList());
     }
 
     /** Only the transactions in which this topic or one of its subscriptions takes part. */
-    public HangingReport in(String topic) {
-        return new HangingReport(
+    public HangingComparison in(String topic) {
+        return new HangingComparison(
                 transactions.stream()
                         .filter(found -> found.participants().stream()
                                 .anyMatch(one -> one.topic().equals(topic)))
