@@ -72,7 +72,7 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
     private final AtomicReference<CompletableFuture<Void>> closed = new AtomicReference<>();
     private final AtomicLong reads = new AtomicLong();
     private volatile Duration failoverTime = Duration.ZERO;
-    private volatile Losses losses;
+    private final Losses losses;
 
     private final Supplier<Set<Long>> approvedLedgers =
             Suppliers.memoize(() -> approved().ledgers());
@@ -157,17 +157,6 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
     public final LogGap unavailableFrom(LogPosition from) {
         FailedRange read = latest;
         return read != null && read.rest().first().equals(nextNeeded(from)) ? read.unavailable() : null;
-    }
-
-    /**
-     * Only before the first read.
-     *
-     * @deprecated pass the losses when the log is created
-     */
-    @Deprecated
-    public final void leaveOut(Losses givenUp) {
-        losses = givenUp;
-        omitted.set(givenUp);
     }
 
     @Override

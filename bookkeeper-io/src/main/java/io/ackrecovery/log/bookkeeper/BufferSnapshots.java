@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.stream.Collectors.toCollection;
 
 import io.ackrecovery.log.LogGap;
-import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.bookkeeper.SnapshotDamage.Part;
 import io.ackrecovery.log.bookkeeper.SnapshotDecoder.Snapshot;
@@ -22,7 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.apache.bookkeeper.client.api.BookKeeper;
 
 /**
  * The snapshots of transaction buffers. A broker writes them to a system topic of each namespace, and replays a topic from its last
@@ -76,24 +74,6 @@ public final class BufferSnapshots {
                 .thenApply(contents -> contents.stream()
                         .anyMatch(content -> content.damage().isPresent()
                                 || content.snapshots().containsKey(topic)));
-    }
-
-    /**
-     * Reads the entries of a system topic that a broker's reader needs. Fails with a {@link LogLoss} only if one of
-     * them is lost.
-     *
-     * @param systemTopic the name of its managed ledger
-     * @param compactor the client with which the broker writes compacted ledgers, whatever the topic's storage class
-     * @param onEntry runs for each entry; an exception from it ends the check
-     * @deprecated {@link SnapshotTopics#findDamage} also finds the system topics
-     */
-    @Deprecated
-    public CompletableFuture<Void> checkReadable(String systemTopic, BookKeeper compactor, Runnable onEntry) {
-        return new SnapshotTopics(stored, compactor, format, partitioning)
-                .read(systemTopic, entry -> onEntry.run(), entry -> onEntry.run())
-                .thenCompose(damage -> damage.isPresent()
-                        ? CompletableFuture.failedFuture(damage.get().loss())
-                        : completedFuture(null));
     }
 
     /**

@@ -41,11 +41,6 @@ final class DeletedEntries {
         return deleted;
     }
 
-    /** Like {@link #skip}, but without a copy. Takes the lock of the cursor. */
-    static LogPosition skipIn(ManagedCursor cursor, LogPosition entry) {
-        return cursor.getTotalNonContiguousDeletedMessagesRange() == 0 ? entry : ask(cursor, entry);
-    }
-
     private static LogPosition ask(ManagedCursor cursor, LogPosition entry) {
         Position position = Positions.toManagedLedger(entry);
         if (!cursor.isMessageDeleted(position)) {

@@ -21,13 +21,6 @@ import org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl;
  */
 public final class ManagedLedgerLog extends BookKeeperLog {
 
-    /** How a log treats the entries that its cursor deletes individually. */
-    private enum Deletions {
-        FOLLOWED,
-        COPIED,
-        IGNORED
-    }
-
     private final LogParts parts;
     private final LogPosition topicStart;
     private final boolean owning;
@@ -40,7 +33,7 @@ public final class ManagedLedgerLog extends BookKeeperLog {
             Set<Long> abandoned,
             Losses losses,
             boolean owning,
-            Deletions deletions,
+            boolean withDeleted,
             Consumer<LogPosition> beforeTrim) {
         super(
                 new LedgerOpener(parts.client(), parts.managedLedger().getConfig(), parts.batches()),
@@ -51,11 +44,8 @@ public final class ManagedLedgerLog extends BookKeeperLog {
         this.parts = parts;
         this.topicStart = null;
         this.owning = owning;
-        this.skipDeleted = switch (deletions) {
-            case FOLLOWED -> entry -> DeletedEntries.skipIn(parts.cursor(), entry);
-            case COPIED -> DeletedEntries.of(parts.cursor(), chain(), first())::skip;
-            case IGNORED -> UnaryOperator.identity();
-        };
+        this.skipDeleted =
+                withDeleted ? UnaryOperator.identity() : DeletedEntries.of(parts.cursor(), chain(), first())::skip;
         this.beforeTrim = beforeTrim;
         this.missing = MissingLedgers.inReplay(
                 MissingLedgers.remembered(parts.metaStore(), name()), LogPosition.EARLIEST, abandoned, losses);
@@ -63,41 +53,21 @@ public final class ManagedLedgerLog extends BookKeeperLog {
 
     /**
      * A log over parts that the caller has opened and will close. {@link #close()} closes only the ledgers that were opened for reading.
-     * A trim keeps the last entry. Reads leave out the entries that the cursor has deleted by then, so they take its lock.
+     * A trim keeps the last entry. Only this call and a trim take the lock of the cursor. Reads therefore return the entries
+     * that the cursor deletes after this call.
      *
      * @param abandoned ledgers to skip if they are lost
      * @param losses what a repair has given up, which the log leaves out
      * @param beforeTrim receives each position before the log is trimmed up to it; must not block
      */
-    public static PendingAckLog over(
-            LogParts parts, Set<Long> abandoned, Losses losses, Consumer<LogPosition> beforeTrim) {
-        return new ManagedLedgerLog(parts, abandoned, losses, false, Deletions.FOLLOWED, beforeTrim);
-    }
-
-    /**
-     * Like {@link #over}, but only this call and a trim take the lock of the cursor. Reads therefore return the entries
-     * that the cursor deletes after this call.
-     */
     public static PendingAckLog asOfNow(
             LogParts parts, Set<Long> abandoned, Losses losses, Consumer<LogPosition> beforeTrim) {
-        return new ManagedLedgerLog(parts, abandoned, losses, false, Deletions.COPIED, beforeTrim);
+        return new ManagedLedgerLog(parts, abandoned, losses, false, false, beforeTrim);
     }
 
-    /** @deprecated fails at the entries that a repair has given up; use the overload with {@code losses} */
-    @Deprecated
-    public static PendingAckLog over(LogParts parts, Set<Long> abandoned, Consumer<LogPosition> beforeTrim) {
-        return over(parts, abandoned, Losses.NONE, beforeTrim);
-    }
-
-    /** Like {@link #over}, but with the entries that were deleted individually. They are stored until a trim. */
+    /** Like {@link #asOfNow}, but with the entries that were deleted individually. They are stored until a trim. */
     public static PendingAckLog withDeleted(LogParts parts, Set<Long> abandoned, Losses losses) {
-        return new ManagedLedgerLog(parts, abandoned, losses, false, Deletions.IGNORED, upTo -> {});
-    }
-
-    /** @deprecated fails at the entries that a repair has given up; use the overload with {@code losses} */
-    @Deprecated
-    public static PendingAckLog withDeleted(LogParts parts, Set<Long> abandoned) {
-        return withDeleted(parts, abandoned, Losses.NONE);
+        return new ManagedLedgerLog(parts, abandoned, losses, false, true, upTo -> {});
     }
 
     private ManagedLedgerLog(
@@ -132,12 +102,6 @@ public final class ManagedLedgerLog extends BookKeeperLog {
                 .thenApply(chain -> new ManagedLedgerLog(parts, opener, chain, after, abandoned, losses));
     }
 
-    /** @deprecated fails at the entries that a repair has given up; use the overload with {@code losses} */
-    @Deprecated
-    public static CompletableFuture<PendingAckLog> ofTopic(LogParts parts, LogPosition after, Set<Long> abandoned) {
-        return ofTopic(parts, after, abandoned, Losses.NONE);
-    }
-
     @Override
     public Optional<LogPosition> startingPoint() {
         return Optional.ofNullable(topicStart);
@@ -149,7 +113,7 @@ public final class ManagedLedgerLog extends BookKeeperLog {
 
     /** A log that also closes the cursor and the managed ledger. */
     static PendingAckLog owning(LogParts parts, Set<Long> abandoned) {
-        return new ManagedLedgerLog(parts, abandoned, Losses.NONE, true, Deletions.COPIED, upTo -> {});
+        return new ManagedLedgerLog(parts, abandoned, Losses.NONE, true, false, upTo -> {});
     }
 
     @Override

@@ -40,18 +40,9 @@ public record ReadSettings(
         }
     }
 
-    /** Without a limit on reservations. */
-    public ReadSettings(boolean batches, Duration batchTimeout, Duration batchRecheck, int pipelineBytes) {
-        this(batches, batchTimeout, batchRecheck, pipelineBytes, Long.MAX_VALUE, Long.MAX_VALUE);
-    }
-
-    /** With one read at a time. */
-    public ReadSettings(boolean batches, Duration batchTimeout, Duration batchRecheck) {
-        this(batches, batchTimeout, batchRecheck, 0);
-    }
-
+    /** With one read at a time, and without a limit on reservations. */
     public ReadSettings(boolean batches, Duration batchTimeout) {
-        this(batches, batchTimeout, Duration.ofMinutes(1));
+        this(batches, batchTimeout, Duration.ofMinutes(1), 0, Long.MAX_VALUE, Long.MAX_VALUE);
     }
 
     /** The same settings without batch reads. */

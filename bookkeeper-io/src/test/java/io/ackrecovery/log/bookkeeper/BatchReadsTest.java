@@ -19,7 +19,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 class BatchReadsTest {
-    private static final ReadSettings READS = new ReadSettings(true, Duration.ofMillis(500), Duration.ofSeconds(1));
+    private static final ReadSettings READS =
+            new ReadSettings(true, Duration.ofMillis(500), Duration.ofSeconds(1), 0, Long.MAX_VALUE, Long.MAX_VALUE);
 
     private static RealLogs logs;
     private static long ledger;

@@ -67,26 +67,12 @@ class ManagedLedgerLogTest {
     }
 
     @Test
-    void followsTheDeletionsOfItsCursor() throws Exception {
-        try (Writer writer = logs.writer(name)) {
-            List<LogPosition> written = writer.append(5);
-            PendingAckLog log = logs.over(writer);
-
-            writer.delete(written.get(1));
-            writer.delete(written.get(3));
-
-            assertThat(Answers.positions(Answers.readAll(log)))
-                    .containsExactly(written.get(0), written.get(2), written.get(4));
-        }
-    }
-
-    @Test
     void aCopyOfTheDeletionsIsReadWhileTheCursorIsLocked() throws Exception {
         try (Writer writer = logs.writer(name)) {
             List<LogPosition> written = writer.append(5);
             writer.delete(written.get(1));
             writer.delete(written.get(2));
-            PendingAckLog log = logs.asOfNow(writer);
+            PendingAckLog log = logs.over(writer);
             writer.delete(written.get(4));
             Lock cursorLock = ((ReadWriteLock) FieldUtils.readField(writer.cursor(), "lock", true)).writeLock();
 

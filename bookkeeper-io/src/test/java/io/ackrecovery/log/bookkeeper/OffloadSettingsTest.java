@@ -84,7 +84,7 @@ class OffloadSettingsTest {
     void anotherLogIsRefusedBecauseItKeepsItsConfiguration() {
         logs.deleteLedger(written.get(0).ledgerId());
         use(NullLedgerOffloader.INSTANCE);
-        log = logs.asOfNow(writer);
+        log = logs.over(writer);
 
         Answers.failure(read(), LogRefused.class);
     }

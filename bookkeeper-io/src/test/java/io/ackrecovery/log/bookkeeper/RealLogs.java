@@ -19,7 +19,8 @@ import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
 
 /** Writes and opens logs on three embedded bookies, for tests. Methods block. */
 final class RealLogs implements AutoCloseable {
-    static final ReadSettings READS = new ReadSettings(true, Duration.ofMillis(500), Duration.ofMinutes(1), 32 << 20);
+    static final ReadSettings READS = new ReadSettings(
+            true, Duration.ofMillis(500), Duration.ofMinutes(1), 32 << 20, Long.MAX_VALUE, Long.MAX_VALUE);
 
     final EmbeddedBookKeeper bookKeeper;
     final BookKeeper client;
@@ -113,11 +114,7 @@ final class RealLogs implements AutoCloseable {
     }
 
     private PendingAckLog over(Writer writer, org.apache.bookkeeper.client.api.BookKeeper reader, ReadSettings reads) {
-        return ManagedLedgerLog.over(parts(writer, reader, reads), Set.of(), Losses.NONE, upTo -> {});
-    }
-
-    PendingAckLog asOfNow(Writer writer) {
-        return ManagedLedgerLog.asOfNow(parts(writer, client, READS), Set.of(), Losses.NONE, upTo -> {});
+        return ManagedLedgerLog.asOfNow(parts(writer, reader, reads), Set.of(), Losses.NONE, upTo -> {});
     }
 
     private LogParts parts(Writer writer, org.apache.bookkeeper.client.api.BookKeeper reader, ReadSettings reads) {

@@ -130,21 +130,26 @@ class UncountedEntriesTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // As a program that was built with 1.2.0.
-    void leavesOutLossesThatItLearnsAfterOpening() {
-        PendingAckLog log = open(writer.managedLedger(), written.get(5));
+    void leavesOutLosses() {
         BitSet second = new BitSet();
         second.set(1);
 
-        ((ManagedLedgerLog) log).leaveOut(Losses.NONE.withGone(written.get(7).ledgerId(), second));
+        PendingAckLog log = open(
+                writer.managedLedger(),
+                written.get(5),
+                Losses.NONE.withGone(written.get(7).ledgerId(), second));
 
         assertThat(Answers.positions(Answers.readAll(log))).containsExactly(written.get(6), written.get(8));
     }
 
     private PendingAckLog open(ManagedLedger topic, LogPosition after) {
+        return open(topic, after, Losses.NONE);
+    }
+
+    private PendingAckLog open(ManagedLedger topic, LogPosition after, Losses losses) {
         BatchReads batches = BatchReads.through(logs.client, RealLogs.READS.withoutBatches());
         LogParts parts = new LogParts(topic, null, logs.factory.getMetaStore(), logs.counting(opens), batches);
-        return Answers.of(ManagedLedgerLog.ofTopic(parts, after, Set.of(), Losses.NONE));
+        return Answers.of(ManagedLedgerLog.ofTopic(parts, after, Set.of(), losses));
     }
 
     /** The writer's managed ledger, without the entries that follow this one in its ledger. */

@@ -130,16 +130,6 @@ public final class StockInternals {
                 : null;
     }
 
-    /** @deprecated The plug-in does not use it. Call {@code getExecutor()}, whose type differs between the lines. */
-    @Deprecated
-    public static Executor thread(ManagedLedgerImpl topic) {
-        try {
-            return (Executor) ManagedLedgerImpl.class.getMethod("getExecutor").invoke(topic);
-        } catch (ReflectiveOperationException missing) {
-            throw new IllegalStateException("Pulsar lacks getExecutor() in ManagedLedgerImpl", missing);
-        }
-    }
-
     /**
      * As Pulsar 5's own provider does. Its entry cache would otherwise parse each entry as a message, and log the
      * failure.

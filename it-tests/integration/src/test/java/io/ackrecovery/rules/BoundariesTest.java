@@ -18,7 +18,6 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.LocationProvider;
 import com.tngtech.archunit.lang.ArchRule;
-import io.ackrecovery.log.bookkeeper.ManagedLedgerLog;
 import io.ackrecovery.store.record.MalformedRecord;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -212,16 +211,6 @@ class BoundariesTest {
             .doNotHaveFullyQualifiedName(EXIT_HOOK)
             .should()
             .accessTargetWhere(blocks());
-
-    @ArchTest
-    static final ArchRule readsOfTheBrokerTakeNoLockOfTheCursor = noClasses()
-            .that()
-            .resideInAPackage(PLUGIN)
-            .should()
-            .accessTargetWhere(DescribedPredicate.describe(
-                    "is ManagedLedgerLog.over",
-                    access -> access.getTargetOwner().isEquivalentTo(ManagedLedgerLog.class)
-                            && access.getTarget().getName().equals("over")));
 
     @ArchTest
     static final ArchRule timeAndRandomnessAreParameters = noClasses()

@@ -68,7 +68,7 @@ public final class AckRecovery implements Runnable {
     }
 
     static CommandLine commandLine() {
-        return LegacyOptions.addTo(new CommandLine(new AckRecovery()))
+        return new CommandLine(new AckRecovery())
                 .registerConverter(int.class, integer(Integer::valueOf))
                 .registerConverter(long.class, integer(Long::valueOf))
                 .registerConverter(Duration.class, new TimeSpan())

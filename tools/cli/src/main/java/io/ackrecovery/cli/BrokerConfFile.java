@@ -30,7 +30,7 @@ final class BrokerConfFile {
     private BrokerConfFile() {}
 
     static Properties read(Path file) {
-        Properties conf = properties(OPTION, file);
+        Properties conf = properties(file);
         Set<String> unused = new TreeSet<>();
         for (String key : conf.stringPropertyNames()) {
             String value = conf.getProperty(key).strip();
@@ -59,13 +59,13 @@ final class BrokerConfFile {
     }
 
     /** Reads the file in ISO 8859-1, as Pulsar does: otherwise a password with non-ASCII letters would differ. */
-    static Properties properties(String option, Path file) {
+    private static Properties properties(Path file) {
         Properties conf = new Properties();
         try {
-            conf.load(new StringReader(TextFile.read(option, file, MAX_BYTES, StandardCharsets.ISO_8859_1)));
+            conf.load(new StringReader(TextFile.read(OPTION, file, MAX_BYTES, StandardCharsets.ISO_8859_1)));
             return conf;
         } catch (IOException | IllegalArgumentException e) {
-            throw CommandFailed.usage(option + " " + file + ": " + e.getMessage());
+            throw CommandFailed.usage(OPTION + " " + file + ": " + e.getMessage());
         }
     }
 

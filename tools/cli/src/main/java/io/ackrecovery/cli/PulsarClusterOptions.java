@@ -9,11 +9,12 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Properties;
 import java.util.function.Supplier;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Options of all commands that connect to a Pulsar cluster. */
 public final class PulsarClusterOptions {
+
+    private static final String PASSWORD = "ACK_RECOVERY_LEDGER_PASSWORD";
 
     @Option(
             names = "--broker-conf",
@@ -38,9 +39,6 @@ public final class PulsarClusterOptions {
             description = "Timeout for connecting to the metadata store, 1s to 10m.")
     private Duration connectTimeout;
 
-    @Mixin
-    private LegacyOptions legacy;
-
     private TopicEntries topicEntries = TopicEntries.PLAIN;
 
     /** Valid after {@link #address}: the file can be a pipe, so it is read once. The result is of an internal type. */
@@ -58,8 +56,17 @@ public final class PulsarClusterOptions {
      * @throws CommandFailed with {@link ExitCode#USAGE}, naming the option, and the key in the file
      */
     public ClusterAddress address() {
+        return address(System.getenv());
+    }
+
+    ClusterAddress address(Map<String, String> environment) {
         if (!isGiven()) {
             throw CommandFailed.usage("missing option --broker-conf or --metadata-url");
+        }
+        if (brokerConf == null && environment.containsKey(PASSWORD)) {
+            // Without their password, healthy ledgers would be reported as unreadable.
+            throw CommandFailed.usage(
+                    PASSWORD + " is no longer read; unset it, and use --broker-conf with managedLedgerPassword");
         }
         if (connectTimeout.toSeconds() < 1 || connectTimeout.toMinutes() > 10) {
             throw CommandFailed.usage(
@@ -67,7 +74,6 @@ public final class PulsarClusterOptions {
         }
         Properties conf = brokerConf == null ? new Properties() : BrokerConfFile.read(brokerConf);
         topicEntries = TopicEntries.of(conf);
-        legacy.applyTo(conf, brokerConf == null ? System.getenv() : Map.of());
         if (metadataUrl != null) {
             validate("--metadata-url:", () -> ClusterAddress.of(metadataUrl));
             conf.setProperty("metadataStoreUrl", metadataUrl);

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import org.apache.pulsar.metadata.api.MetadataStoreConfig;
 import org.apache.pulsar.metadata.api.MetadataStoreFactory;
 import org.junit.jupiter.api.AutoClose;
@@ -42,6 +43,20 @@ class BrokerConfFileTest {
     void decodesAPasswordAsABrokerDoes() throws IOException {
         assertThat(read("metadataStoreUrl=a\nmanagedLedgerPassword=ü").ledgerPassword())
                 .isEqualTo("Ã¼");
+    }
+
+    @Test
+    void refusesAPasswordInTheEnvironmentUnlessAFileHasTheSettings() throws IOException {
+        Map<String, String> environment = Map.of("ACK_RECOVERY_LEDGER_PASSWORD", "hush");
+        Path file = Files.writeString(folder.resolve("broker.conf"), "metadataStoreUrl=a\nmanagedLedgerPassword=own");
+
+        assertThatThrownBy(() -> options("--metadata-url=zk:a:1").address(environment))
+                .isInstanceOfSatisfying(
+                        CommandFailed.class, failed -> assertThat(failed.code()).isEqualTo(ExitCode.USAGE))
+                .hasMessageContainingAll("ACK_RECOVERY_LEDGER_PASSWORD", "--broker-conf with managedLedgerPassword")
+                .hasMessageNotContaining("hush");
+        assertThat(options("--broker-conf=" + file).address(environment).ledgerPassword())
+                .isEqualTo("own");
     }
 
     @Test
@@ -121,10 +136,14 @@ class BrokerConfFileTest {
     }
 
     static ClusterAddress address(String... args) {
+        return options(args).address(Map.of());
+    }
+
+    private static PulsarClusterOptions options(String... args) {
         PulsarClusterOptions options = new PulsarClusterOptions();
         new CommandLine(options)
                 .registerConverter(Duration.class, new TimeSpan())
                 .parseArgs(args);
-        return options.address();
+        return options;
     }
 }

@@ -158,16 +158,13 @@ class PulsarClusterCommandsTest {
     }
 
     @Test
-    void theFormerOptionsAndAStandaloneConfReachTheCluster() throws Exception {
-        Path client = Files.writeString(folder.resolve("bk_client.conf"), "numChannelsPerBookie=1");
+    void aStandaloneConfReachesTheCluster() throws Exception {
         Path conf =
                 Files.createFile(Files.createDirectory(folder.resolve("conf")).resolve("standalone.conf"));
         Files.createSymbolicLink(folder.resolve("data"), data);
 
-        Ran former = run("audit", "--cluster", "--client-config=" + client, "--tenant=t", "--output=json");
         Ran standalone = Ran.of("audit", "--broker-conf=" + conf, "--tenant=t", "--output=json");
 
-        assertThat(json(former).get("stops").asInt()).isEqualTo(2);
         assertThat(json(standalone).get("stops").asInt()).isEqualTo(2);
     }
 

@@ -24,7 +24,7 @@ class ChaosTest {
                 .flatMap(type -> Arrays.stream(type.getPermittedSubclasses()))
                 // OwnHandlerSimulationTest draws these, with a policy that has rows for them.
                 .filter(type -> type != Disaster.Throws.class)
-                .filter(type -> !type.isInterface() && !type.isAnnotationPresent(Deprecated.class));
+                .filter(type -> !type.isInterface());
 
         assertThat(disasters.stream().<Class<?>>map(Disaster::getClass).distinct())
                 .containsExactlyInAnyOrder(all.toArray(Class<?>[]::new));

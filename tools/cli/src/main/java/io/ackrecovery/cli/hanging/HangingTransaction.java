@@ -64,30 +64,6 @@ public record HangingTransaction(
         facts = facts == null ? impliedFacts(kind, participants, decision) : List.copyOf(facts);
     }
 
-    /** Creates a transaction with the facts that its other fields imply. */
-    public HangingTransaction(
-            String transaction,
-            HangingKind kind,
-            long atLeastSeconds,
-            @Nullable Long atMostSeconds,
-            String why,
-            @Nullable String coordinatorEntry,
-            List<ParticipantReport> participants,
-            @Nullable Decision decision,
-            List<String> commands) {
-        this(
-                transaction,
-                kind,
-                atLeastSeconds,
-                atMostSeconds,
-                why,
-                coordinatorEntry,
-                participants,
-                decision,
-                commands,
-                impliedFacts(kind, participants, decision));
-    }
-
     /** A document of an earlier version has no facts. */
     private static List<String> impliedFacts(
             HangingKind kind, List<ParticipantReport> participants, @Nullable Decision decision) {

@@ -10,15 +10,6 @@ import java.util.stream.Collectors;
 /** The command that ends a hanging transaction, in ASCII and ready to be pasted into a shell. */
 public final class EndCommand {
 
-    /**
-     * What to check first.
-     *
-     * @deprecated {@code EndAdvice} gives the consequence of each command
-     */
-    @Deprecated
-    public static final String BEFORE_END = "Without --yes, the command only shows what it would do. If no decision is"
-            + " recorded, check in the application whether the transaction was committed.";
-
     static final String YES = " --yes";
 
     private EndCommand() {}

@@ -14,11 +14,6 @@ import java.util.Map;
 public record LogListing(
         List<FoundLog> logs, Map<String, LogException> undecided, Map<String, List<FoundLog.Subscription>> shared) {
 
-    /** Without shared logs. */
-    public LogListing(List<FoundLog> logs, Map<String, LogException> undecided) {
-        this(logs, undecided, Map.of());
-    }
-
     public LogListing {
         logs = List.copyOf(logs);
         undecided = Map.copyOf(undecided);

@@ -4,7 +4,6 @@ import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogKind;
-import io.ackrecovery.log.LogNaming;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.PendingAckLogs;
 import io.ackrecovery.log.TopicNames;
@@ -222,16 +221,6 @@ public final class ReadOnlyCluster implements AutoCloseable {
         return Stages.classified(
                 Stages.call(() -> new LogDirectory(store, stored, LogFilter.ALL).find(log)),
                 FailureContext.of(log, "find its managed ledger"));
-    }
-
-    /**
-     * The possible names of a subscription's pending-ack log: the one that brokers since Pulsar 4.2 choose, and the one
-     * that Pulsar 4.0 chooses if it is different. That depends on the characters in the subscription's name.
-     *
-     * @throws IllegalArgumentException if the topic name is invalid
-     */
-    public static List<String> logNames(String topic, String subscription) {
-        return LogNaming.possibleLogs(topic, subscription);
     }
 
     /**

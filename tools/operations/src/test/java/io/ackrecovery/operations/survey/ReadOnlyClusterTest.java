@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ackrecovery.log.Answers;
 import io.ackrecovery.log.DigestMismatch;
 import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.LogNaming;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.LogUnavailable;
@@ -166,7 +167,7 @@ class ReadOnlyClusterTest {
         String topic = "persistent://tenant/named/the topic";
         factory.open("tenant/named/persistent/the+topic", bookKeeper.config(100))
                 .openCursor("eu%3Abilling");
-        List<String> names = ReadOnlyCluster.logNames(topic, "eu:billing");
+        List<String> names = LogNaming.possibleLogs(topic, "eu:billing");
         assertThat(names)
                 .containsExactly(
                         "tenant/named/persistent/the+topic-eu%253Abilling__transaction_pending_ack",

@@ -1,4 +1,4 @@
-package io.ackrecovery.cli;
+package io.ackrecovery.operations.advice;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,26 +9,26 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code io.ackrecovery.lines.AuditIT} runs the commands on brokers of each Pulsar line. */
-@SuppressWarnings("deprecation")
-class PulsarAdminCommandTest {
+class AdminCommandsTest {
 
     @Test
     void aShellReadsTheNameAsOneWord() throws Exception {
         for (String topic : List.of(
                 "persistent://t/n/orders-eu%3Abilling",
                 "persistent://t/n/the orders", "persistent://t/n/$(date)`date`;date&'date'\"\\*")) {
-            String command = PulsarAdminCommand.delete(topic);
+            String command = AdminCommands.onTopic("topics delete", topic);
 
             Process shell = new ProcessBuilder("sh", "-c", "printf '%s\\n' " + command).start();
             assertThat(shell.inputReader().lines()).containsExactly("pulsar-admin", "topics", "delete", topic);
         }
-        assertThat(PulsarAdminCommand.delete("persistent://t/n/orders")).doesNotContain("'");
+        assertThat(AdminCommands.onTopic("topics delete", "persistent://t/n/orders"))
+                .doesNotContain("'");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"müller-日本", "ü1 100% 'a' \"b\" \\n $HOME!", "a\nb\u001b[31m", "end\n", "-ü", "@file"})
     void aCommandIsPrintableAndPassesTheExactName(String name) throws Exception {
-        String command = PulsarAdminCommand.skip("persistent://t/n/o", name);
+        String command = AdminCommands.skip("persistent://t/n/o", name);
 
         Process shell =
                 new ProcessBuilder(name.endsWith("\n") ? "bash" : "sh", "-c", "printf '%s|' " + command).start();
