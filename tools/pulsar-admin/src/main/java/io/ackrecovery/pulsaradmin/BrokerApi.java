@@ -8,10 +8,8 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -28,13 +26,6 @@ import org.asynchttpclient.Response;
 /** Sends requests to a broker's admin API through the HTTP client of {@code pulsar-admin}. Blocking. */
 final class BrokerApi {
 
-    static final String EARLIER_VERSION =
-            "The broker that answered runs an earlier version of the plug-in, and cannot ask other"
-                    + " brokers; upgrade it, or select a broker with --admin-url";
-
-    /** How an earlier version refuses a request for other brokers, before it does anything. */
-    private static final Set<String> NOT_UNDERSTOOD = Set.of("no such path", "scope must be one of node, cluster");
-
     private static final int ATTEMPTS_DURING_UPGRADE = 8;
 
     /** The broker that was asked cannot ask the other one. */
@@ -46,9 +37,7 @@ final class BrokerApi {
     private final AsyncHttpConnector http;
     private final Authentication authentication;
     private final URI broker;
-
-    /** The brokers that requests are forwarded to. The others are reached by a redirect. */
-    private final Set<String> forwarded = new HashSet<>();
+    private final BrokerReleases releases = new BrokerReleases(path -> sendPastStock(new RequestBuilder("GET"), path));
 
     /** Uses the address, TLS settings, timeouts and credentials of this client. */
     BrokerApi(PulsarAdmin admin) throws Exception {
@@ -66,11 +55,7 @@ final class BrokerApi {
     /** The ids of the running brokers. */
     List<String> brokers() throws Exception {
         List<String> ids = new ArrayList<>();
-        JsonNode running = getFromUpgraded("brokers");
-        running.path("brokers").forEach(id -> ids.add(id.asText()));
-        if (running.has("broker")) {
-            forwarded.addAll(ids);
-        }
+        get("brokers").path("brokers").forEach(id -> ids.add(id.asText()));
         if (ids.isEmpty()) {
             throw AckRecoveryCommands.refusal("No broker is registered in the metadata store; try again later");
         }
@@ -87,14 +72,10 @@ final class BrokerApi {
     }
 
     /**
-     * Sends a repeatable request about hanging transactions to one of {@link #brokers}. A redirect also works with earlier
-     * versions and without the rights of a broker, but only if this client can reach that broker.
+     * Sends a repeatable request about hanging transactions to one of {@link #brokers}. A redirect also works
+     * without the rights of a broker, but only if this client can reach that broker.
      */
     JsonNode onBroker(String id, String path, Call call) throws Exception {
-        String redirected = path + "?broker=" + Recoveries.encode(id);
-        if (!forwarded.contains(id)) {
-            return call.send(redirected);
-        }
         try {
             return call.send(at(id, path));
         } catch (PulsarAdminException failed) {
@@ -102,7 +83,7 @@ final class BrokerApi {
                 throw failed;
             }
             try {
-                return call.send(redirected);
+                return call.send(path + "?broker=" + Recoveries.encode(id));
             } catch (PulsarAdminException again) {
                 // The first failure names the broker and the reason.
                 throw again instanceof PulsarAdminException.ConnectException
@@ -115,24 +96,16 @@ final class BrokerApi {
 
     /** What follows from the facts of all brokers. This tool has no rule of its own. */
     JsonNode ruling(Collection<String> facts) throws Exception {
-        return get("ruling?facts=" + Recoveries.encode(String.join(",", new TreeSet<>(facts))));
+        JsonNode ruling = get("ruling?facts=" + Recoveries.encode(String.join(",", new TreeSet<>(facts))));
+        // A proxy can pass this request to a broker whose version was not read.
+        if (!ruling.has("advice")) {
+            throw BrokerReleases.tooOld();
+        }
+        return ruling;
     }
 
     JsonNode get(String path) throws Exception {
         return send(new RequestBuilder("GET"), path);
-    }
-
-    /** Prefers the answer of a broker that can ask the others, which names itself. */
-    JsonNode getFromUpgraded(String path) throws Exception {
-        JsonNode answer = get(path);
-        for (int attempt = 1; attempt < ATTEMPTS_DURING_UPGRADE; attempt++) {
-            // Each further attempt would wait for an unresponsive node again.
-            if (answer.has("broker") || !answer.path("unresponsive").isEmpty()) {
-                break;
-            }
-            answer = get(path);
-        }
-        return answer;
     }
 
     /** @param body a JSON document, or empty */
@@ -144,18 +117,19 @@ final class BrokerApi {
                 path);
     }
 
-    /** During an upgrade, a proxy passes some requests to brokers that are stock or cannot forward them. */
     private JsonNode send(RequestBuilder request, String path) throws Exception {
-        boolean asksOthers =
-                path.startsWith("brokers/") || path.startsWith("diagnosis") || path.contains("?scope=brokers");
+        releases.require(path);
+        return sendPastStock(request, path);
+    }
+
+    /** During an installation, a proxy passes some requests to stock brokers. */
+    private JsonNode sendPastStock(RequestBuilder request, String path) throws Exception {
         for (int attempt = 1; ; attempt++) {
             try {
                 return sendOnce(request, path);
             } catch (PulsarAdminException failed) {
-                boolean isEarlier = asksOthers && NOT_UNDERSTOOD.contains(String.valueOf(failed.getMessage()));
-                boolean isStock = withoutApi().equals(failed.getMessage());
-                if (attempt == ATTEMPTS_DURING_UPGRADE || !(isEarlier || isStock)) {
-                    throw isEarlier ? new PulsarAdminException(EARLIER_VERSION, null, "", NOT_FORWARDED) : failed;
+                if (attempt == ATTEMPTS_DURING_UPGRADE || !withoutApi().equals(failed.getMessage())) {
+                    throw failed;
                 }
             }
         }

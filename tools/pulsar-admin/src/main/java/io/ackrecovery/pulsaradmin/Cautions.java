@@ -10,7 +10,7 @@ import org.apache.pulsar.client.admin.PulsarAdminException;
 /** Recognizes the cautions among a broker's texts by their labels. Their words come only from the broker. */
 final class Cautions {
 
-    /** A broker of release 1.6.0 or earlier does not say which of its cautions hold after a step. */
+    /** For a broker that has not said which cautions hold after a step, such as one without the tools for hanging transactions. */
     static final String NOT_KNOWN =
             "This broker does not say what to avoid now. Start no client with transactions before you have read docs/hanging.md.";
 
@@ -34,8 +34,7 @@ final class Cautions {
             return List.of();
         }
         try {
-            RulingText ruling = new RulingText(api.ruling(Set.of("in_doubt")));
-            return ruling.hasAdvice() ? ruling.lasting(EndHanging.COMMIT) : List.of(NOT_KNOWN);
+            return new RulingText(api.ruling(Set.of("in_doubt"))).lasting(EndHanging.COMMIT);
         } catch (PulsarAdminException noRuling) {
             // The commands for transactions in doubt also work on a broker without the tools for hanging ones.
             return List.of(NOT_KNOWN);

@@ -22,12 +22,9 @@ record DiagnosisText(Output out) {
 
     private record Step(String text, List<String> commands) {}
 
-    /** Up to release 1.5.0, the summary is the cause. */
+    /** The first detail of each finding. */
     static String cause(JsonNode finding) {
-        String first = finding.at("/details/0").asText();
-        return first.startsWith(CAUSE)
-                ? first.substring(CAUSE.length())
-                : finding.path("summary").asText();
+        return finding.at("/details/0").asText().replaceFirst("^" + CAUSE, "");
     }
 
     void print(JsonNode diagnosis, boolean isOfTopic) {

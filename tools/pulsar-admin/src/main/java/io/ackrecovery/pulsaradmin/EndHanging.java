@@ -183,7 +183,7 @@ record EndHanging(
         return ruling.path("outcome").asText().equals("conflict");
     }
 
-    /** The ends that may be right. A broker with an earlier version gives only the decision. */
+    /** The ends that may be right. */
     static List<String> offered(JsonNode ruling) {
         return ruling.hasNonNull("decision")
                 ? List.of(ruling.get("decision").asText())
@@ -233,7 +233,8 @@ record EndHanging(
                 for (List<String> some : perRequest(names)) {
                     Preview preview = send(broker, "preview", some, Map.of());
                     if (!preview.answer().has("facts")) {
-                        throw refusal("it runs an earlier version of the plug-in; upgrade it first");
+                        // The version of a broker that only a redirect reaches was not read.
+                        throw BrokerReleases.tooOld();
                     }
                     answers.add(preview);
                 }
@@ -324,7 +325,7 @@ record EndHanging(
         JsonNode ruling = ruling(facts, searchFailed);
         if (isConflict(ruling)) {
             out.note(new RulingText(ruling).cost(decision));
-            printLasting(ruling, facts, decision);
+            printLasting(ruling, decision);
             List<Name> aborted = Stream.of(previews, answers)
                     .flatMap(each -> each.names("abortedIn").stream())
                     .distinct()
@@ -349,16 +350,11 @@ record EndHanging(
         if (ruling.hasNonNull("unexamined") && !facts.contains("searched_all") && !facts.contains("never_assigned")) {
             out.wrap("  ", "Topics that are not loaded may still hold it: bin/ack-recovery audit reads them.");
         }
-        printLasting(ruling, facts, decision);
+        printLasting(ruling, decision);
     }
 
-    private void printLasting(JsonNode ruling, Set<String> facts, String decision) {
-        RulingText text = new RulingText(ruling);
-        text.lasting(decision).forEach(caution -> out.wrap("  ", caution));
-        if (!text.hasAdvice() && facts.contains("never_assigned")) {
-            out.wrap("  ", Cautions.NOT_KNOWN);
-            text.printLink(out);
-        }
+    private void printLasting(JsonNode ruling, String decision) {
+        new RulingText(ruling).lasting(decision).forEach(caution -> out.wrap("  ", caution));
     }
 
     /** Each broker examines the transaction again, and adds to the facts for the next one. */

@@ -23,7 +23,7 @@ record FindHanging(BrokerApi api, Output out) {
         List<String> missing = new ArrayList<>();
         for (String broker : api.brokers()) {
             try {
-                JsonNode report = look(broker);
+                JsonNode report = api.onBroker(broker, "hanging/now", api::get);
                 reports.put(broker, report);
                 if (!report.hasNonNull("checkedAt")) {
                     missing.add("Broker " + broker + " has not checked: "
@@ -55,21 +55,6 @@ record FindHanging(BrokerApi api, Output out) {
         out.note("Not examined: scalable topics, and what is not loaded. bin/ack-recovery audit reads the latter.");
         if (!missing.isEmpty()) {
             throw AckRecoveryCommands.refusal(missing.toArray(String[]::new));
-        }
-    }
-
-    /** A broker with an earlier version has only the result of its last check. */
-    private JsonNode look(String broker) throws Exception {
-        try {
-            return api.onBroker(broker, "hanging/now", api::get);
-        } catch (PulsarAdminException failed) {
-            if (failed.getStatusCode() != 404) {
-                throw failed;
-            }
-            JsonNode last = api.onBroker(broker, "hanging", api::get);
-            System.err.println(
-                    Output.escaped("Broker " + broker + " runs an earlier version, and shows only its last check"));
-            return last;
         }
     }
 

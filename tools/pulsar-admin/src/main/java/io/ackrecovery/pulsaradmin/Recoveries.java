@@ -82,7 +82,7 @@ final class Recoveries {
 
     /**
      * Fails if a broker that has not answered may have recoveries that match. Without --all-brokers, a command that has
-     * found its topic, and a change without a topic, only warn: scripts for earlier versions rely on that.
+     * found its topic, and a change without a topic, only warn. The manual documents these exit codes.
      */
     void requireComplete(String consequence) throws Exception {
         boolean ownerHasAnswered = atOwner.isPresent() && !scope().misses(atOwner.get());
@@ -93,10 +93,7 @@ final class Recoveries {
             }
             List<String> lines = new ArrayList<>(List.of("The answer is incomplete. " + consequence));
             scope().missing().forEach(reason -> lines.add("  " + reason));
-            lines.add(
-                    scope().coversSeveral()
-                            ? "Repeat the command later, or limit it to one broker with --broker ID."
-                            : "Ask each broker with --admin-url.");
+            lines.add("Repeat the command later, or limit it to one broker with --broker ID.");
             throw AckRecoveryCommands.refusal(lines.toArray(String[]::new));
         }
     }

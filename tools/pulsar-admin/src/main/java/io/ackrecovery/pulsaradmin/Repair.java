@@ -36,7 +36,6 @@ record Repair(BrokerApi api, Output out) {
         }
         ObjectNode report = await("repairs?bookies=" + Recoveries.encode(bookies)
                 + "&namespace=" + Recoveries.encode(Objects.toString(options.get(RecoveryFilter.NAMESPACE), ""))
-                // Earlier brokers refuse this parameter.
                 + (options.get(COMPACTED) instanceof String choices ? "&compacted=" + Recoveries.encode(choices) : "")
                 + "&confirmed=" + isConfirmed);
         switch (report.path("state").asText()) {

@@ -5,10 +5,14 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The sentences of a broker's ruling, as {@code find-hanging} and {@code end-transaction} print them. */
+/**
+ * The sentences of a broker's ruling, as {@code find-hanging} and {@code end-transaction} print them.
+ *
+ * @param ruling if {@code find-hanging} has got none, the finding of one broker. That has only an explanation and actions
+ */
 record RulingText(JsonNode ruling) {
 
-    /** Ends each effect, except from a broker of release 1.5.0 or earlier. */
+    /** Ends each effect of a ruling. */
     private static final String MORE = " More: ";
 
     /**
@@ -61,9 +65,8 @@ record RulingText(JsonNode ruling) {
         }
         List<String> ends = EndHanging.offered(ruling);
         return Stream.of(
-                        cautions(List.of()),
+                        Stream.ofNullable(ruling.path("unexamined").textValue()).toList(),
                         texts(ruling.path("warnings")),
-                        ends.stream().map(this::cost).toList(),
                         List.of(ends.isEmpty() ? EndHanging.NO_SAFE_END : "An end cannot be undone."))
                 .flatMap(List::stream)
                 .filter(paragraph -> !paragraph.isEmpty())
@@ -72,9 +75,6 @@ record RulingText(JsonNode ruling) {
 
     /** What was not examined, and the cautions of these ends. */
     List<String> cautions(List<String> ends) {
-        if (!hasAdvice()) {
-            return Stream.ofNullable(ruling.path("unexamined").textValue()).toList();
-        }
         return Stream.concat(
                         texts(ruling.at("/advice/notes")).stream(),
                         ends.stream().flatMap(end -> texts(advice(end).path("cautions")).stream()))
@@ -98,25 +98,20 @@ record RulingText(JsonNode ruling) {
     }
 
     String cost(String end) {
-        return hasAdvice() ? advice(end).path("effect").asText() : effect(end)[0];
+        return advice(end).path("effect").asText();
     }
 
     void printLink(Output out) {
-        String[] effect = effect(EndHanging.COMMIT);
+        String[] effect = ruling.at("/commit/effect").asText().split(MORE, 2);
         out.wrap("  ", "More: " + (effect.length > 1 ? effect[1] : "docs/hanging.md#find-and-end-them"));
     }
 
-    /** A broker of release 1.6.0 or earlier has its cautions within the other texts. */
-    boolean hasAdvice() {
+    private boolean hasAdvice() {
         return ruling.has("advice");
     }
 
     private JsonNode advice(String end) {
         return ruling.path("advice").path(end);
-    }
-
-    private String[] effect(String end) {
-        return ruling.path(end).path("effect").asText().split(MORE, 2);
     }
 
     private static List<String> texts(JsonNode array) {

@@ -45,8 +45,6 @@ final class Scope {
     }
 
     private enum Kind {
-        /** Whichever broker answers; it runs an earlier version. */
-        NODE,
         /** One broker, by its id. */
         NAMED,
         CLUSTER,
@@ -66,7 +64,7 @@ final class Scope {
     static Scope resolve(BrokerApi api, Wanted wanted) throws Exception {
         JsonNode cluster;
         try {
-            cluster = api.getFromUpgraded("cluster");
+            cluster = api.get("cluster");
         } catch (PulsarAdminException failed) {
             if (failed.getStatusCode() != 403) {
                 throw failed;
@@ -76,45 +74,20 @@ final class Scope {
         }
         String state = cluster.path("state").asText();
         String asked = cluster.path("broker").asText();
-        boolean forwards = !asked.isEmpty();
-        if (!forwards && (wanted.broker.isPresent() || (wanted.all && state.equals("none")))) {
-            throw refusal(BrokerApi.EARLIER_VERSION);
-        }
         if (wanted.broker.isPresent()) {
             return new Scope(Kind.NAMED, wanted.broker.get());
         }
         // Programs rely on a cluster's addresses in the field "node".
         boolean areAllMembers =
                 state.equals("joined") && cluster.path("unresponsive").isEmpty();
-        if (forwards && (wanted.all || (wanted.wide && !areAllMembers))) {
+        if (wanted.all || (wanted.wide && !areAllMembers)) {
             return new Scope(Kind.BROKERS, "");
         }
         if (!state.equals("none")) {
             return new Scope(Kind.CLUSTER, "");
         }
-        if (forwards) {
-            printNote("Only broker " + asked + " is examined; add --all-brokers for the others");
-            return new Scope(Kind.NAMED, asked);
-        }
-        printNote("Only the broker that answers is examined; select another with --admin-url");
-        Scope scope = new Scope(Kind.NODE, "");
-        if (wanted.wide) {
-            scope.missOthers(api, cluster.at("/nodes/0/name").asText());
-        }
-        return scope;
-    }
-
-    private void missOthers(BrokerApi api, String asked) throws Exception {
-        try {
-            api.brokers().stream()
-                    .filter(other -> !other.equals(asked))
-                    .forEach(other -> missing.put(
-                            other,
-                            "broker " + other + " was not asked, because " + asked
-                                    + " runs an earlier version of the plug-in"));
-        } catch (PulsarAdminException unlisted) {
-            printNote("The other brokers are not known: " + unlisted.getMessage());
-        }
+        printNote("Only broker " + asked + " is examined; add --all-brokers for the others");
+        return new Scope(Kind.NAMED, asked);
     }
 
     /**
@@ -125,7 +98,6 @@ final class Scope {
     List<JsonNode> pages(String route, String parameters, BrokerApi.Call call) throws Exception {
         List<JsonNode> pages = new ArrayList<>();
         switch (kind) {
-            case NODE -> follow(route + "&scope=node" + parameters, "", call, pages::add);
             case CLUSTER -> follow(route + "&scope=cluster" + parameters, "", call, pages::add);
             case NAMED -> follow(BrokerApi.at(broker, route) + parameters, "", call, pages::add);
             case BROKERS -> gather(route, parameters, call, pages);
@@ -183,7 +155,7 @@ final class Scope {
         return switch (kind) {
             case NAMED -> BrokerApi.at(broker, route);
             case BROKERS -> BrokerApi.at(node, route);
-            case NODE, CLUSTER -> route + (node.isEmpty() ? "" : "?node=" + encode(node));
+            case CLUSTER -> route + (node.isEmpty() ? "" : "?node=" + encode(node));
         };
     }
 

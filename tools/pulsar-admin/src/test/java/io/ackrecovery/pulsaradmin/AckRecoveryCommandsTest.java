@@ -2,6 +2,7 @@ package io.ackrecovery.pulsaradmin;
 
 import static io.ackrecovery.pulsaradmin.ScriptedBroker.page;
 import static io.ackrecovery.pulsaradmin.ScriptedBroker.recovery;
+import static io.ackrecovery.pulsaradmin.ScriptedBroker.version;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,11 +22,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AckRecoveryCommandsTest {
 
     private static final String LOG = "recoveries/t%2Fn%2Fpersistent%2Forders-billing__transaction_pending_ack";
     private static final String TWO_BROKERS = "{\"brokers\": [\"a\", \"b\"]}";
+    private static final String TOO_OLD = "a release of the plug-in before 1.7.0";
     private static final String TOPIC = "persistent://t/n/orders";
 
     private static ScriptedBroker broker;
@@ -44,7 +48,7 @@ class AckRecoveryCommandsTest {
 
     @BeforeEach
     void reset() {
-        broker.reset().on("GET cluster", 200, "{\"state\":\"none\"}");
+        broker.reset().joined();
     }
 
     @AfterAll
@@ -70,7 +74,7 @@ class AckRecoveryCommandsTest {
 
     private void scriptStopped(String filter, String... recoveries) {
         broker.on(
-                "GET recoveries?scope=node&topic=persistent%3A%2F%2Ft%2Fn%2Forders" + filter + "&phase=stopped",
+                "GET recoveries?scope=cluster&topic=persistent%3A%2F%2Ft%2Fn%2Forders" + filter + "&phase=stopped",
                 200,
                 page("null", recoveries));
     }
@@ -100,8 +104,8 @@ class AckRecoveryCommandsTest {
 
     @Test
     void skipSaysWhatToDoIfNothingHasStopped() {
-        broker.on("GET recoveries?scope=node&subscription=billing&phase=backing_off", 200, page("null"));
-        broker.on("GET recoveries?scope=node&subscription=billing&phase=stopped", 200, page("null"));
+        broker.on("GET recoveries?scope=cluster&subscription=billing&phase=backing_off", 200, page("null"));
+        broker.on("GET recoveries?scope=cluster&subscription=billing&phase=stopped", 200, page("null"));
 
         assertFails("unload its topic first", "skip", Map.of("--subscription", "billing"));
     }
@@ -109,7 +113,7 @@ class AckRecoveryCommandsTest {
     @Test
     void aSecondSkipInACoordinatorSaysWhatHasHappened() {
         String topic = "persistent://pulsar/system/transaction_coordinator_assign-partition-0";
-        String list = "GET recoveries?scope=node&topic=" + Recoveries.encode(topic);
+        String list = "GET recoveries?scope=cluster&topic=" + Recoveries.encode(topic);
         broker.on(list + "&phase=stopped", 200, page("null")).on(list, 200, page("null"));
         assertFails("The coordinator is not loaded", "skip", Map.of("--topic", topic));
 
@@ -127,7 +131,7 @@ class AckRecoveryCommandsTest {
 
     @Test
     void aSkipOfSnapshotsLeavesLostDataAlone() throws Exception {
-        broker.on("GET recoveries?scope=node&namespace=t%2Fn", 200, page("null", """
+        broker.on("GET recoveries?scope=cluster&namespace=t%2Fn", 200, page("null", """
                         {"id": "waiting", "skippable": true}, {"id": "damaged", "skippable": true}, {"id": "healthy"}
                         """))
                 .on("GET recoveries/waiting/preview", 200, "{\"preview\":\"a\",\"gap\":{\"where\":\"snapshot\"}}")
@@ -156,7 +160,7 @@ class AckRecoveryCommandsTest {
 
     @Test
     void aFilterThatMatchesNothingIsNoSuccess() {
-        String filter = "?scope=node&topic=persistent%3A%2F%2Fpublic%2Fdefault%2Ftypo";
+        String filter = "?scope=cluster&topic=persistent%3A%2F%2Fpublic%2Fdefault%2Ftypo";
         broker.on("GET recoveries" + filter, 200, page("null"))
                 .on("GET recoveries" + filter + "&phase=stopped", 200, page("null"))
                 .on("POST recoveries/retry" + filter, 200, "{\"retried\":0}");
@@ -168,7 +172,7 @@ class AckRecoveryCommandsTest {
 
     @Test
     void skipsAnUnavailableLedgerBetweenTwoAttempts() throws Exception {
-        String list = "GET recoveries?scope=node&topic=persistent%3A%2F%2Ft%2Fn%2Forders";
+        String list = "GET recoveries?scope=cluster&topic=persistent%3A%2F%2Ft%2Fn%2Forders";
         String retrying = recovery("orders", "billing", "backing_off");
         Map<String, Object> options = Map.of("--topic", TOPIC, "--unavailable", true, "--yes", true);
         broker.on(list, 200, page("null", retrying));
@@ -191,7 +195,7 @@ class AckRecoveryCommandsTest {
 
     @Test
     void namesStayText() throws Exception {
-        broker.on("GET recoveries?scope=node", 200, page("null", recovery("日本", "a\\nb\\u001b[31m", "stopped")));
+        broker.on("GET recoveries?scope=cluster", 200, page("null", recovery("日本", "a\\nb\\u001b[31m", "stopped")));
 
         assertThat(run("list", Map.of()))
                 .hasLineCount(2)
@@ -218,7 +222,7 @@ class AckRecoveryCommandsTest {
     @Test
     void statusPrintsTheGapsAsJson() throws Exception {
         broker.on(
-                        "GET recoveries?scope=node&namespace=t%2Fn",
+                        "GET recoveries?scope=cluster&namespace=t%2Fn",
                         200, page("null", recovery("orders", "billing", "recovered")))
                 .on("GET " + LOG, 200, "{\"id\":\"x\",\"gaps\":[{\"where\":\"ledger 3\",\"entries\":7}]}");
 
@@ -237,16 +241,16 @@ class AckRecoveryCommandsTest {
     @Test
     void findHangingGivesNoAllClearWithoutTheResultOfEveryBroker() throws Exception {
         String none = "{\"checkedAt\": \"2026-01-01T00:00:00Z\", \"count\": 0}";
-        broker.on("GET brokers", 200, TWO_BROKERS).on("GET hanging?broker=a", 200, none);
+        broker.on("GET brokers", 200, TWO_BROKERS).on("GET brokers/a/hanging/now", 200, none);
         assertFails("Broker b did not answer", "find-hanging", Map.of());
 
-        broker.on("GET hanging?broker=b", 200, "{\"off\": \"it is off\"}");
+        broker.on("GET brokers/b/hanging/now", 200, "{\"off\": \"it is off\"}");
         assertFails("Broker b has not checked: it is off", "find-hanging", Map.of());
 
-        broker.on("GET hanging?broker=b", 200, none.replace("}", ", \"notKnown\": [{}]}"));
+        broker.on("GET brokers/b/hanging/now", 200, none.replace("}", ", \"notKnown\": [{}]}"));
         assertFails("not known whether they hang", "find-hanging", Map.of());
 
-        broker.on("GET hanging?broker=b", 200, none);
+        broker.on("GET brokers/b/hanging/now", 200, none);
         assertThat(run("find-hanging", Map.of())).startsWith("No hanging transaction");
         assertThat(new ObjectMapper().readTree(run("find-hanging", Map.of("--json", true))))
                 .hasSize(2);
@@ -259,15 +263,15 @@ class AckRecoveryCommandsTest {
                  {"transaction": "(0,1)", "facts": ["%s"], "commands": ["end --topics t --abort --yes"]}]}
                 """;
         scriptHanging("a", "acks_open");
-        broker.on("GET hanging/now?broker=a", 200, report.replace("%s", "acks_open"))
-                .on("GET hanging/now?broker=b", 200, report.replace("%s", "commit_marker"));
+        broker.on("GET brokers/a/hanging/now", 200, report.replace("%s", "acks_open"))
+                .on("GET brokers/b/hanging/now", 200, report.replace("%s", "commit_marker"));
         assertThat(run("find-hanging", Map.of()))
                 .contains("end --topics t --commit --search --yes")
                 .doesNotContain("--abort");
 
-        broker.on("GET hanging/now?broker=a", 200, "{\"checkedAt\": \"now\"}");
+        broker.on("GET brokers/a/hanging/now", 200, "{\"checkedAt\": \"now\"}");
         for (String omitted : List.of("\"pending\": 1", "\"notExamined\": [\"t\"]")) {
-            broker.on("GET hanging/now?broker=b", 200, "{\"checkedAt\": \"now\", " + omitted + "}");
+            broker.on("GET brokers/b/hanging/now", 200, "{\"checkedAt\": \"now\", " + omitted + "}");
             assertFails("not known whether they hang", "find-hanging", Map.of());
         }
     }
@@ -275,12 +279,12 @@ class AckRecoveryCommandsTest {
     @Test
     void aBrokerThatRefusesANewerFactIsAskedWithoutIt() throws Exception {
         scriptHanging("a", "acks_open");
-        broker.on("GET hanging/now?broker=a", 200, """
+        broker.on("GET brokers/a/hanging/now", 200, """
                 {"checkedAt": "now", "count": 1, "transactions": [{"transaction": "(0,1)",
-                 "facts": ["acks_open", "commit_marker", "entries_lost"], "commands": ["end --abort --yes"]}]}
+                 "facts": ["acks_open", "commit_marker", "kept_open"], "commands": ["end --abort --yes"]}]}
                 """)
-                .on("GET hanging/now?broker=b", 200, "{\"checkedAt\": \"now\"}")
-                .on("GET ruling?facts=acks_open%2Ccommit_marker%2Centries_lost", 400, "{\"error\": \"unknown fact\"}");
+                .on("GET brokers/b/hanging/now", 200, "{\"checkedAt\": \"now\"}")
+                .on("GET ruling?facts=acks_open%2Ccommit_marker%2Ckept_open", 400, "{\"error\": \"unknown fact\"}");
 
         assertThat(run("find-hanging", Map.of())).contains("end --commit --search --yes");
     }
@@ -299,9 +303,9 @@ class AckRecoveryCommandsTest {
         assertThat(ends()).isEmpty();
 
         run("end-transaction", Map.of("--transaction", "(0,1)", "--commit", true, "--yes", true));
-        assertThat(ends()).containsExactly("commit?broker=a", "commit?broker=b", "commit?broker=a", "commit?broker=b");
+        assertThat(ends()).containsExactly("a commit", "b commit", "a commit", "b commit");
         assertThat(broker.commands())
-                .filteredOn(request -> request.contains("/commit?"))
+                .filteredOn(request -> request.contains("/commit "))
                 .allMatch(request -> request.contains("[\"acks_open\",\"commit_marker\"]"))
                 .extracting(request -> request.contains("\"messagesOnly\":true"))
                 .containsExactly(true, true, false, false);
@@ -325,17 +329,17 @@ class AckRecoveryCommandsTest {
     @Test
     void endsNothingIfALaterBrokerObjects() {
         scriptHanging("a", "commit_marker");
-        String preview = "POST transactions/%280%2C1%29/preview?broker=b";
+        String preview = "POST brokers/b/transactions/%280%2C1%29/preview";
         Map<String, Object> options = Map.of("--transaction", "(0,1)", "--commit", true, "--yes", true);
 
         broker.on(preview, 200, "{\"facts\": [], \"obstacles\": [\"another must end first\"]}");
         assertFails("another must end first", "end-transaction", options);
         broker.on(preview, 200, "{}");
-        assertFails("earlier version", "end-transaction", options);
+        assertFails(TOO_OLD, "end-transaction", options);
         broker.on(preview, 200, "{\"facts\": [\"not_recovered\"]}")
                 .on(
                         "GET ruling?facts=commit_marker%2Cnot_recovered",
-                        200, "{\"commit\": {\"refusal\": \"may have the decision\"}}");
+                        200, "{\"advice\": {}, \"commit\": {\"refusal\": \"may have the decision\"}}");
         assertFails("may have the decision", "end-transaction", options);
 
         assertThat(ends()).isEmpty();
@@ -365,11 +369,9 @@ class AckRecoveryCommandsTest {
     }
 
     @Test
-    void aDiagnosisFailsIfItIsIncompleteOrUnknownToTheBroker() {
-        broker.on("GET diagnosis?topic=a&subscription=", 200, "{\"incomplete\": [\"Not examined: broker b.\"]}")
-                .on("GET diagnosis?topic=b&subscription=", 404, "{\"error\": \"no such path\"}");
+    void aDiagnosisFailsIfItIsIncomplete() {
+        broker.on("GET diagnosis?topic=a&subscription=", 200, "{\"incomplete\": [\"Not examined: broker b.\"]}");
         assertFails("Not examined: broker b.", "diagnose", Map.of("TOPIC", "a"));
-        assertFails("earlier version", "diagnose", Map.of("TOPIC", "b"));
     }
 
     private void scriptForwarding() {
@@ -416,7 +418,7 @@ class AckRecoveryCommandsTest {
         broker.on("GET brokers/a/recoveries/p/preview", 200, "{\"preview\":\"x\"}")
                 .on("POST brokers/a/recoveries/p/skip", 202, "{}");
         run("skip", Map.of("--topic", TOPIC, "--yes", true));
-        assertThat(ends()).containsExactly("skip");
+        assertThat(ends()).containsExactly("a skip");
     }
 
     @Test
@@ -443,32 +445,77 @@ class AckRecoveryCommandsTest {
     }
 
     @Test
-    void requestsThatReachAStockOrEarlierBrokerAreRepeated() throws Exception {
+    void requestsThatReachAStockBrokerAreRepeated() throws Exception {
         String diagnosis = "GET diagnosis?topic=a&subscription=";
         scriptForwarding();
         broker.once("GET cluster", 404, "<html>")
-                .once("GET cluster", 200, "{\"state\":\"none\"}")
+                .once("GET version", 404, "<html>")
                 .on("GET recoveries?scope=brokers", 200, page("null", recovery("orders", "billing", "stopped")))
                 .once(diagnosis, 404, "<html>")
-                .once(diagnosis, 404, "{\"error\":\"no such path\"}")
                 .on(diagnosis, 200, "{}");
 
         assertThat(run("list", Map.of())).contains("billing");
         assertThat(run("diagnose", Map.of("TOPIC", "a"))).contains("Found nothing");
     }
 
-    @Test
-    void aBrokerOfAnEarlierVersionGivesNoAllClearForTheOthers() {
-        broker.on("GET cluster", 200, "{\"state\":\"none\",\"nodes\":[{\"name\":\"a\"}]}")
-                .on("GET brokers", 200, TWO_BROKERS)
-                .on("GET recoveries?scope=node", 200, page("null"));
-        assertFails("broker b was not asked", "list", Map.of());
-        assertFails("earlier version", "retry", Map.of("--all-stopped", true, "--all-brokers", true));
-        assertThat(broker.commands()).isEmpty();
+    @ParameterizedTest
+    @ValueSource(strings = {"0.1.0-SNAPSHOT", "1.0.0", "1.6.0", "1.6.12"})
+    void anOldBrokerIsRefusedBeforeAnyCommand(String release) {
+        broker.on("GET version", 200, version(release));
 
-        scriptForwarding();
-        broker.on("GET recoveries?scope=brokers", 400, "{\"error\":\"scope must be one of node, cluster\"}");
-        assertFails("earlier version", "list", Map.of());
+        assertFails(TOO_OLD, "list", Map.of());
+        assertFails(TOO_OLD, "diagnose", Map.of());
+        assertFails(TOO_OLD, "find-hanging", Map.of());
+        assertFails(TOO_OLD, "retry", Map.of("--all-stopped", true));
+        assertFails(TOO_OLD, "skip", Map.of("--topic", TOPIC, "--yes", true));
+        assertFails(TOO_OLD, "repair", Map.of("--bookies", "b1", "--yes", true));
+        assertFails(TOO_OLD, "end-transaction", Map.of("--transaction", "(0,1)", "--commit", true, "--yes", true));
+        assertThat(broker.commands()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1.7.0", "1.10.0", "2.0.0-rc.1", "10.0.0", "unknown"})
+    void otherReleasesAreAccepted(String release) throws Exception {
+        broker.on("GET version", 200, version(release)).on("GET diagnosis/cluster", 200, "{}");
+
+        assertThat(run("diagnose", Map.of())).contains("Found nothing");
+    }
+
+    @Test
+    void aBrokerWithoutAVersionIsOldButATenantNeedsNone() throws Exception {
+        broker.on("GET diagnosis?topic=a&subscription=", 200, "{}")
+                .on("GET version", 404, "{\"error\":\"no such path\"}");
+        assertFails(TOO_OLD, "diagnose", Map.of("TOPIC", "a"));
+
+        broker.on("GET version", 403, "{\"error\":\"only for monitoring roles\"}");
+        assertThat(run("diagnose", Map.of("TOPIC", "a"))).contains("Found nothing");
+    }
+
+    @Test
+    void anOldBrokerBehindANewOneOrAProxyEndsNothing() {
+        Map<String, Object> options = Map.of("--transaction", "(0,1)", "--commit", true, "--yes", true);
+        scriptHanging("a", "commit_marker");
+        scriptHanging("b", "commit_marker");
+
+        broker.on("GET brokers/b/version", 200, version("1.6.0"));
+        assertFails("Broker b: A broker runs " + TOO_OLD, "end-transaction", options);
+
+        broker.on("GET brokers/b/version", 200, version("1.7.0"))
+                .on("GET ruling?facts=commit_marker", 200, "{\"decision\": \"commit\"}");
+        assertFails(TOO_OLD, "end-transaction", options);
+        assertThat(ends()).isEmpty();
+    }
+
+    @Test
+    void withoutARulingAFindingKeepsTheWarningsOfItsBroker() {
+        broker.on("GET brokers", 200, "{\"brokers\":[\"a\"]}").on("GET brokers/a/hanging/now", 200, """
+                {"checkedAt": "now", "count": 1, "transactions": [{"transaction": "(0,1)", "facts": ["acks_open"],
+                 "warnings": ["Caution: Stop the clients."], "commands": ["end --abort --yes"]}]}
+                """);
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+        assertThatThrownBy(() -> run("find-hanging", Map.of(), out)).hasMessageContaining("were not combined");
+        assertThat(out.toString()).containsSubsequence("Caution: Stop the clients.", "end --abort --yes");
     }
 
     @Test
@@ -477,16 +524,13 @@ class AckRecoveryCommandsTest {
                 .on("GET brokers/b/hanging/now", 502, "{\"error\":\"broker b cannot be asked\"}");
         assertFails("broker b cannot be asked", "find-hanging", Map.of());
 
-        broker.on("GET hanging?broker=b", 200, "{\"checkedAt\":\"now\"}")
-                .on("GET hanging/now?broker=b", 404, "{\"error\":\"no such path\"}")
-                .on("GET brokers/b/hanging", 502, "{}");
+        broker.on("GET hanging/now?broker=b", 200, "{\"checkedAt\":\"now\"}");
         assertThat(run("find-hanging", Map.of())).startsWith("No hanging transaction");
     }
 
     @Test
     void aDiagnosisWithoutATopicIsAProbeOnRequest() throws Exception {
-        broker.once("GET diagnosis/cluster", 404, "{\"error\": \"no such path\"}")
-                .once("GET diagnosis/cluster", 200, "{\"findings\": [], \"checked\": [\"Examined 2 brokers.\"]}")
+        broker.once("GET diagnosis/cluster", 200, "{\"findings\": [], \"checked\": [\"Examined 2 brokers.\"]}")
                 .on("GET diagnosis/cluster", 200, "{\"findings\": [{\"summary\": \"1 bookie is down.\"}]}");
 
         assertThat(run("diagnose", Map.of("--fail-on-findings", true)))
@@ -564,11 +608,11 @@ class AckRecoveryCommandsTest {
                 .on("POST brokers/a/repairs?bookies=b1&namespace=&confirmed=true", 200, """
                         {"state": "repaired", "logs": 3, "steps": ["Load 1 topic again."], "next": [{"text": "Copy."}]}
                         """)
-                .on("GET hanging/now?broker=a", 200, quiet)
+                .on("GET brokers/a/hanging/now", 200, quiet)
                 .on("GET diagnosis/cluster", 200, """
-                        {"findings": [{"cause": "bookies_down", "summary": "1 is down.", "steps": [{"text": "Start them."}]},
-                                      {"cause": "bookies_emptied", "summary": "1 is empty."},
-                                      {"cause": "recovery_stopped", "summary": "1 has stopped."}],
+                        {"findings": [{"cause": "bookies_down", "details": ["Cause: 1 is down."], "steps": [{"text": "Start them."}]},
+                                      {"cause": "bookies_emptied", "details": ["Cause: 1 is empty."]},
+                                      {"cause": "recovery_stopped", "details": ["Cause: 1 has stopped."]}],
                          "incomplete": ["Not examined: cursors."]}
                         """);
         Map<String, Object> options = Map.of("--bookies", "b1", "--yes", true);
@@ -578,9 +622,9 @@ class AckRecoveryCommandsTest {
                 .containsSubsequence("Left to you", "can cut", "Copy.", "is not known", "find-hanging", "1 is down.")
                 .containsSubsequence("1 has stopped.", "Not examined: cursors.", "recovery diagnose", "Examined 3 logs")
                 .doesNotContain("Start them");
-        broker.on("GET hanging/now?broker=b", 200, quiet);
+        broker.on("GET brokers/b/hanging/now", 200, quiet);
         assertThat(run("repair", options)).doesNotContain("find-hanging");
-        broker.on("GET hanging/now?broker=b", 200, quiet.replace('0', '1'));
+        broker.on("GET brokers/b/hanging/now", 200, quiet.replace('0', '1'));
         assertThat(run("repair", options)).containsSubsequence("End the hanging transactions", "find-hanging");
         assertThat(run("repair", Map.of("--bookies", "b1", "--yes", true, "--json", true)))
                 .startsWith("{")
@@ -605,7 +649,7 @@ class AckRecoveryCommandsTest {
 
     private void scriptHanging(String id, String fact) {
         String ruling = """
-                {"decision": "commit", "needsSearch": true, "abort": {"refusal": "the recorded decision is commit"}}
+                {"advice": {}, "decision": "commit", "needsSearch": true, "abort": {"refusal": "the recorded decision is commit"}}
                 """;
         broker.on("GET ruling?facts=commit_marker", 200, ruling)
                 .on("GET ruling?facts=acks_open%2Ccommit_marker", 200, ruling);
@@ -614,14 +658,14 @@ class AckRecoveryCommandsTest {
                  "participants": [{"topic": "%2$s", "state": "holds"}]}
                 """.formatted(fact, TOPIC);
         broker.on("GET brokers", 200, TWO_BROKERS)
-                .on("POST transactions/%280%2C1%29/preview?broker=" + id, 200, preview)
-                .on("POST transactions/%280%2C1%29/commit?broker=" + id, 200, preview);
+                .on("POST brokers/" + id + "/transactions/%280%2C1%29/preview", 200, preview)
+                .on("POST brokers/" + id + "/transactions/%280%2C1%29/commit", 200, preview);
     }
 
     private List<String> ends() {
         return broker.commands().stream()
-                .map(request -> request.replaceFirst("POST \\S*/(\\S+) .*", "$1"))
-                .filter(command -> !command.startsWith("preview"))
+                .map(request -> request.replaceFirst("POST brokers/(\\w+)/\\S*/(\\S+) .*", "$1 $2"))
+                .filter(command -> !command.endsWith("preview"))
                 .toList();
     }
 

@@ -57,8 +57,7 @@ class FindingsTest {
 
     @BeforeAll
     static void start() throws IOException {
-        broker =
-                new ScriptedBroker().on("GET cluster", 200, "{\"state\":\"none\",\"nodes\":[{\"name\":\"broker-1\"}]}");
+        broker = new ScriptedBroker().joined();
         admin = PulsarAdmin.builder().serviceHttpUrl(broker.url()).build();
     }
 
@@ -108,7 +107,7 @@ class FindingsTest {
         script(1, "unknown_to_coordinator", FOREIGN);
         JsonNode report = report(1, "unknown_to_coordinator", FOREIGN);
         broker.on("GET brokers", 200, "{\"brokers\":[\"broker-1\",\"broker-2\"]}")
-                .on("GET hanging/now?broker=broker-2", 200, report.toString().replace("orders", "refunds"));
+                .on("GET brokers/broker-2/hanging/now", 200, report.toString().replace("orders", "refunds"));
 
         assertThat(run("find-hanging", Map.of()).lines().filter(line -> line.endsWith(" --yes")))
                 .hasSize(2)
@@ -135,16 +134,6 @@ class FindingsTest {
         assertThat(Printed.cautions(result)).isEqualTo(after);
     }
 
-    /** This is also what an extension of release 1.6.0 prints of a later broker's ruling. */
-    @ParameterizedTest
-    @CsvFileSource(files = TABLES + "ends.csv")
-    void theReleasedFieldsOfARulingHaveItsCautionsToo(String end, String facts, String before) throws Exception {
-        script(1, "unknown_to_coordinator", facts);
-        answer(rulingRequest(facts), view(ruling(facts)).without("advice"));
-
-        assertThat(Printed.cautions(run("find-hanging", Map.of()))).isEqualTo(before);
-    }
-
     @Test
     void theShortFormForATransactionInDoubtHasTheCautionsToo() throws Exception {
         Map<String, Object> coordinator = Map.of(
@@ -152,7 +141,7 @@ class FindingsTest {
                 "kind", "transaction_coordinator",
                 "topic", "persistent://pulsar/system/transaction_coordinator_assign-partition-0",
                 "inDoubt", List.of("(0,900)"));
-        answer("GET recoveries?scope=node&namespace=pulsar%2Fsystem", Map.of("recoveries", List.of(coordinator)));
+        answer("GET recoveries?scope=cluster&namespace=pulsar%2Fsystem", Map.of("recoveries", List.of(coordinator)));
         answer("GET recoveries/log", coordinator);
         answer(rulingRequest("in_doubt"), view(ruling("in_doubt")));
 
@@ -171,7 +160,7 @@ class FindingsTest {
                     .put("subscription", "billing-" + i)
                     .put("state", "holds back the acknowledged messages of 1 entry");
         }
-        answer("GET hanging/now?broker=broker-1", report);
+        answer("GET brokers/broker-1/hanging/now", report);
         String found = run("find-hanging", Map.of());
 
         assertThat(found).contains("And 96 more");
@@ -223,7 +212,7 @@ class FindingsTest {
                                 ? "persistent://pulsar/system/transaction_coordinator_assign-partition-0"
                                 : TOPIC)
                 .put("subscription", log == LogKind.PENDING_ACKS ? "billing" : null);
-        answer("GET recoveries?scope=node&phase=stopped", Map.of("recoveries", List.of(recovery)));
+        answer("GET recoveries?scope=cluster&phase=stopped", Map.of("recoveries", List.of(recovery)));
         answer(
                 "GET recoveries/log/preview",
                 Map.of(
@@ -296,11 +285,11 @@ class FindingsTest {
 
     private static void script(int count, String kind, String names) {
         Set<String> facts = facts(names);
-        answer("GET hanging/now?broker=broker-1", report(count, kind, names));
+        answer("GET brokers/broker-1/hanging/now", report(count, kind, names));
         answer(rulingRequest(names), view(ruling(names)));
         for (String command : List.of("preview", "commit", "abort")) {
             answer(
-                    "POST " + EndHanging.path("(0,900)", command) + "?broker=broker-1",
+                    "POST brokers/broker-1/" + EndHanging.path("(0,900)", command),
                     Map.of(
                             "coordinator",
                             "forgotten",

@@ -34,7 +34,7 @@ class PulsarAdminIT {
 
     @BeforeEach
     void startBroker() throws IOException {
-        broker = new ScriptedBroker().on("GET cluster", 200, "{\"state\":\"none\"}");
+        broker = new ScriptedBroker().joined();
     }
 
     @AfterEach
@@ -44,9 +44,9 @@ class PulsarAdminIT {
 
     @Test
     void listsAllPages() throws Exception {
-        broker.on("GET recoveries?scope=node", 200, page("\"x\"", recovery("orders", "billing", "stopped")))
+        broker.on("GET recoveries?scope=cluster", 200, page("\"x\"", recovery("orders", "billing", "stopped")))
                 .on(
-                        "GET recoveries?scope=node&after=x",
+                        "GET recoveries?scope=cluster&after=x",
                         200,
                         page("null", recovery("orders", "shipping", "recovered")));
 
@@ -62,7 +62,7 @@ class PulsarAdminIT {
 
     @Test
     void retriesStoppedRecoveriesWithTheCredentialsOfTheClientConf() throws Exception {
-        String retry = "POST recoveries/retry?scope=node&topic=persistent%3A%2F%2Ft%2Fn%2Forders";
+        String retry = "POST recoveries/retry?scope=cluster&topic=persistent%3A%2F%2Ft%2Fn%2Forders";
         broker.on(retry, 200, """
                 {"retried": 1, "next": null, "refused":
                   [{"id": "x", "topic": "persistent://t/n/orders", "subscription": "shipping", "error": "it has just been closed"}]}

@@ -48,6 +48,16 @@ final class ScriptedBroker implements AutoCloseable {
         return this;
     }
 
+    /** Answers as a broker of release 1.7.0 in a cluster of all brokers. */
+    ScriptedBroker joined() {
+        return on("GET version", 200, version("1.7.0"))
+                .on("GET cluster", 200, "{\"state\":\"joined\",\"broker\":\"a\",\"unresponsive\":[]}");
+    }
+
+    static String version(String version) {
+        return "{\"version\":\"" + version + "\"}";
+    }
+
     /** Forgets all answers and requests. */
     ScriptedBroker reset() {
         answers.clear();

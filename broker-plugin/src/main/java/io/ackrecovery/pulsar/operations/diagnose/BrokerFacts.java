@@ -12,20 +12,18 @@ import org.jspecify.annotations.Nullable;
  * @param coordinators the recoveries of coordinators that have failed or are slow
  * @param groups the failed or slow recoveries of topics and subscriptions
  * @param recoveries the number of all recoveries, also of the finished ones
- * @param bypassedGuards null from a broker of release 1.1.0 or earlier
- * @param storage null from such a broker too, and if only the coordinators were requested
- * @param full null from a broker of release 1.2.0 or earlier
+ * @param storage null if only the coordinators were requested
  * @param outsideCluster the id of this broker if it has clustering enabled and is in no cluster; otherwise null
- * @param certificate null without TLS in the cluster, and from a broker of release 1.5.0 or earlier
+ * @param certificate null without TLS in the cluster
  */
 record BrokerFacts(
         List<RecoveryFacts> coordinators,
         List<RecoveryGroup> groups,
         int recoveries,
         Transactions transactions,
-        @Nullable List<String> bypassedGuards,
+        List<String> bypassedGuards,
         @Nullable StorageFacts storage,
-        @Nullable List<Full> full,
+        List<Full> full,
         @Nullable String outsideCluster,
         @Nullable Certificate certificate) {
 
@@ -34,8 +32,8 @@ record BrokerFacts(
             List<RecoveryGroup> groups,
             int recoveries,
             Transactions transactions,
-            @Nullable List<String> bypassedGuards,
-            @Nullable List<Full> full) {
+            List<String> bypassedGuards,
+            List<Full> full) {
         this(coordinators, groups, recoveries, transactions, bypassedGuards, null, full, null, null);
     }
 
@@ -82,7 +80,7 @@ record BrokerFacts(
      * @param isChecked whether the periodic check for hanging transactions is on and has a result
      * @param old the transactions that the coordinators of this broker have had open for long
      * @param hasSkipped whether a recent skip in this broker outdates the periodic checks of all
-     * @param cautions the lasting ones of the hanging transactions; null from a broker of release 1.6.0 or earlier
+     * @param cautions the lasting ones of the hanging transactions
      */
     record Transactions(
             int readyCoordinators,
@@ -91,9 +89,14 @@ record BrokerFacts(
             Sample old,
             List<HangingReport.NotKnown> notKnown,
             boolean hasSkipped,
-            @Nullable List<String> cautions) {
+            List<String> cautions) {
 
         static final Transactions NONE = new Transactions(0, false, Sample.NONE, Sample.NONE, List.of());
+
+        /** Brokers before 1.7.0 send no cautions. Their answer is then refused as one of another format. */
+        Transactions {
+            cautions = List.copyOf(cautions);
+        }
 
         Transactions(int ready, boolean isChecked, Sample hanging, Sample old, List<HangingReport.NotKnown> notKnown) {
             this(ready, isChecked, hanging, old, notKnown, false, List.of());

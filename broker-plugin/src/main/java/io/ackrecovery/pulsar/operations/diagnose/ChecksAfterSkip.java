@@ -33,7 +33,7 @@ record ChecksAfterSkip(Brokers brokers, Caller caller) {
         });
     }
 
-    /** No findings count as healthy only if each broker's check agrees. Release 1.1.0 omits that check from its facts. */
+    /** No findings count as healthy only if each broker's check agrees. The facts do not say whether it was conclusive. */
     private static ClusterDiagnosis confirmed(ClusterDiagnosis found, Gathered looks) {
         boolean isClear =
                 looks.missing().isEmpty() && looks.answers().values().stream().allMatch(ChecksAfterSkip::isClear);

@@ -94,8 +94,7 @@ record ClusterFindings(ClusterFacts seen) {
 
     private Optional<Draft> fullCoordinators() {
         List<BrokerFacts.Full> full = seen.brokers().stream()
-                .flatMap(broker -> Stream.ofNullable(broker.full()))
-                .flatMap(List::stream)
+                .flatMap(broker -> broker.full().stream())
                 .sorted(Comparator.comparingLong(BrokerFacts.Full::coordinator))
                 .toList();
         if (full.isEmpty()) {
@@ -297,11 +296,7 @@ record ClusterFindings(ClusterFacts seen) {
     }
 
     private Draft withCautions(Draft hanging) {
-        transactions()
-                .flatMap(broker -> Stream.ofNullable(broker.cautions()))
-                .flatMap(List::stream)
-                .distinct()
-                .forEach(hanging::detail);
+        transactions().flatMap(broker -> broker.cautions().stream()).distinct().forEach(hanging::detail);
         return hanging;
     }
 

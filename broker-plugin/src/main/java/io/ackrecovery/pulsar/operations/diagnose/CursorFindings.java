@@ -1,14 +1,11 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
 import io.ackrecovery.operations.advice.Advice;
-import io.ackrecovery.operations.advice.BookieAdvice;
 import io.ackrecovery.operations.advice.BookieAdvice.Disks;
 import io.ackrecovery.operations.advice.CursorAdvice;
 import io.ackrecovery.operations.advice.CursorAdvice.Role;
 import io.ackrecovery.operations.advice.TopicAdvice;
 import io.ackrecovery.operations.bookies.CopyFacts;
-import java.util.List;
-import java.util.Objects;
 
 /** The finding about a subscription, reader or replicator whose next entry cannot be read. */
 record CursorFindings(StorageFacts.StuckCursor cursor) {
@@ -27,7 +24,7 @@ record CursorFindings(StorageFacts.StuckCursor cursor) {
 
     String summary() {
         TopicFacts.Unreadable entry = cursor.entry();
-        String subject = switch (Objects.requireNonNullElse(entry.role(), Role.SUBSCRIPTION)) {
+        String subject = switch (entry.role()) {
             case SUBSCRIPTION -> "Subscription ";
             case REPLICATED_SUBSCRIPTION -> "Replicated subscription ";
             case READER -> "Reader ";
@@ -44,11 +41,6 @@ record CursorFindings(StorageFacts.StuckCursor cursor) {
 
     Advice advice() {
         TopicFacts.Unreadable entry = cursor.entry();
-        if (entry.role() == null) {
-            return entry.lost()
-                    ? new Advice(List.of(CursorAdvice.forOlderOwner()))
-                    : BookieAdvice.forUnreadable(Disks.UNKNOWN);
-        }
         if (hasCopy()) {
             return TopicAdvice.forFailedRead(cursor.topic());
         }

@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,8 +96,8 @@ record Explainer(Observations seen, long now) {
         if (isRecovering(partition, null)) {
             return found;
         }
-        Stream.ofNullable(partition.replicators())
-                .flatMap(List::stream)
+        partition
+                .replicators()
                 .forEach(
                         each -> found.add(new CursorFindings(each).inTopic(seen).in(partition.topic(), null)));
         if (partition.state() != State.LOADED) {

@@ -6,7 +6,6 @@ import io.ackrecovery.operations.bookies.CopyFacts;
 import io.ackrecovery.store.record.TxnId;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,9 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param recoveries the unfinished recoveries of the topic and its subscriptions
  * @param holds the oldest open transactions of each log
  * @param omitted what a limit has left out, as clauses
- * @param replicators those whose next entry cannot be read; null from a broker of release 1.1.0 or earlier
- * @param damage null from a broker of release 1.2.0 or earlier
- * @param fenced whether Pulsar keeps the topic loaded although it has fenced it; false from release 1.6.0 or earlier
+ * @param replicators those whose next entry cannot be read
+ * @param fenced whether Pulsar keeps the topic loaded although it has fenced it
  */
 record TopicFacts(
         String topic,
@@ -27,9 +25,15 @@ record TopicFacts(
         List<Hold> holds,
         List<Subscription> subscriptions,
         List<String> omitted,
-        @Nullable List<StorageFacts.StuckCursor> replicators,
-        @Nullable List<TopicDamage> damage,
+        List<StorageFacts.StuckCursor> replicators,
+        List<TopicDamage> damage,
         boolean fenced) {
+
+    /** An answer without these lists is refused as one of another format. */
+    TopicFacts {
+        replicators = List.copyOf(replicators);
+        damage = List.copyOf(damage);
+    }
 
     enum State {
         LOADED,
@@ -92,9 +96,7 @@ record TopicFacts(
     /**
      * The failed read of a topic's entry.
      *
-     * @param nextLedger to which a broker of release 1.1.0 advises a reset; null if that is not safe
      * @param backlogBefore the entries of the cursor's backlog before the loss
-     * @param role null from a broker of release 1.1.0 or earlier
      * @param gap null unless the entry will not return, and the end of the loss is known
      * @param tieredStorage null if the entry is read from bookies
      */
@@ -104,9 +106,8 @@ record TopicFacts(
             boolean lost,
             String error,
             List<String> bookies,
-            @Nullable Long nextLedger,
             long backlogBefore,
-            @Nullable Role role,
+            Role role,
             boolean topicReplicated,
             CursorAdvice.@Nullable Gap gap,
             @Nullable CopyFacts copies,
@@ -127,9 +128,6 @@ record TopicFacts(
     }
 
     Optional<TopicDamage> damage(TopicDamage.Kind kind) {
-        return Stream.ofNullable(damage)
-                .flatMap(List::stream)
-                .filter(each -> each.kind() == kind)
-                .findFirst();
+        return damage.stream().filter(each -> each.kind() == kind).findFirst();
     }
 }

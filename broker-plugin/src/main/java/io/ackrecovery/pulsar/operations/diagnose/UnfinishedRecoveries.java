@@ -141,7 +141,7 @@ public final class UnfinishedRecoveries implements RecoveryObserver {
                 TieredStorage.of(cause).orElse(null));
     }
 
-    /** A broker reloads a log that has moved, and a broker of release 1.0.0 could not parse {@code MOVED}. */
+    /** A broker reloads a log that has moved, so the advice for {@code MOVED} does not apply. */
     private static Problem problem(Throwable cause) {
         Problem problem = Problem.of(cause);
         return problem == Problem.MOVED ? Problem.OTHER : problem;

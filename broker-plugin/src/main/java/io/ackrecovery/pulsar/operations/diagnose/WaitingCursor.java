@@ -86,7 +86,6 @@ record WaitingCursor(PersistentTopic topic, String name, Role role, ManagedCurso
                 copies == null || failure.tieredStorage() != null
                         ? List.of()
                         : List.copyOf(copies.bookies().keySet()),
-                role == Role.SUBSCRIPTION ? nextLedger : null,
                 new LoadedTopic(topic).entries(cursor.getMarkDeletedPosition(), lastReadable),
                 role,
                 topic.isReplicated(),

@@ -345,7 +345,7 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
                 .thenCompose(found -> end(found, request, decision)));
     }
 
-    /** A client of an earlier version sends no facts, and cannot ask for a search. */
+    /** The facts are optional in a request. Without them, this broker runs the search that would allow the end. */
     private CompletableFuture<Examination> searchIfNeeded(
             Examination found, TransactionRequest request, Decision decision) {
         Predicate<TransactionEvidence> allows =

@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.operations.diagnose;
 import static io.ackrecovery.pulsar.operations.diagnose.FakeSources.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ackrecovery.admin.brokers.Gathered;
 import io.ackrecovery.admin.diagnose.Diagnosis.Finding;
 import io.ackrecovery.admin.diagnose.Diagnosis.Step;
@@ -53,6 +54,15 @@ class ClusterExplainerTest {
                 .hasSize(4)
                 .contains("Examined 2 brokers with 2000 recoveries.")
                 .anyMatch(line -> line.contains("2 of 2 are loaded"));
+    }
+
+    @Test
+    void aBrokerThatSendsNoCautionsIsMissing() {
+        add(QUIET, Stream.of());
+        gathered.answers().values().forEach(answer -> ((ObjectNode) answer.get("transactions")).remove("cautions"));
+
+        assertThat(explain().findings()).extracting(Finding::cause).contains("brokers_missing");
+        assertThat(Json.tree(explain()).toString()).contains("finish the upgrade");
     }
 
     @Test
@@ -244,7 +254,7 @@ class ClusterExplainerTest {
         gathered.answers()
                 .put(
                         "a:" + gathered.answers().size(),
-                        Json.tree(new BrokerFacts(ofCoordinators, groups, 1000, transactions, null, null)));
+                        Json.tree(new BrokerFacts(ofCoordinators, groups, 1000, transactions, List.of(), List.of())));
     }
 
     private static RecoveryFacts recovery(int number, RecoveryPhase phase, Problem problem) {

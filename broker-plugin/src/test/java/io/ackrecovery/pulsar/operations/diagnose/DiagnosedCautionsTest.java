@@ -159,13 +159,13 @@ class DiagnosedCautionsTest {
                 List.of(IDLE),
                 List.of(),
                 List.of(),
-                null,
+                List.of(),
                 false);
     }
 
     private static String inCluster(List<RecoveryFacts> recoveries, BrokerFacts.Transactions transactions) {
         List<RecoveryGroup> groups = RecoveryGroup.merge(recoveries.stream().map(RecoveryGroup::of));
-        BrokerFacts broker = new BrokerFacts(List.of(), groups, 1, transactions, null, null);
+        BrokerFacts broker = new BrokerFacts(List.of(), groups, 1, transactions, List.of(), List.of());
         ClusterFacts cluster =
                 new ClusterFacts(List.of(broker), new TreeMap<>(), new FakeSources().around.bookies(), Optional.of(2));
         return print(new ClusterExplainer(cluster, NOW).explain());

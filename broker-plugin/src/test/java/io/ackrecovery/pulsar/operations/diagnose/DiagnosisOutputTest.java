@@ -155,7 +155,15 @@ class DiagnosisOutputTest {
         assertPrints(
                 "certificate_expired-authority",
                 cluster(new BrokerFacts(
-                        List.of(), List.of(), 1, BrokerFacts.Transactions.NONE, null, null, null, null, authority)));
+                        List.of(),
+                        List.of(),
+                        1,
+                        BrokerFacts.Transactions.NONE,
+                        List.of(),
+                        null,
+                        List.of(),
+                        null,
+                        authority)));
     }
 
     @Test
@@ -171,7 +179,7 @@ class DiagnosisOutputTest {
         for (Record diagnosis : List.of(
                 explain(sources.around.withEarlier(
                         new EmptiedBookies(bookies, bookies.subList(0, 1), 40, 5, ledgers, ledgers, null))),
-                cluster(broker(null, null, null, null).with(coordinators, List.of())))) {
+                cluster(broker(List.of(), List.of(), null, null).with(coordinators, List.of())))) {
             String output = Printed.diagnosis(Json.tree(diagnosis));
             assertThat(Printed.rows(output)).as(output).isLessThanOrEqualTo(40);
         }
@@ -212,11 +220,11 @@ class DiagnosisOutputTest {
 
     private Record inCluster(RecoveryFacts... recoveries) {
         List<RecoveryGroup> groups = RecoveryGroup.merge(Stream.of(recoveries).map(RecoveryGroup::of));
-        return cluster(broker(null, null, null, null).with(List.of(), groups));
+        return cluster(broker(List.of(), List.of(), null, null).with(List.of(), groups));
     }
 
     private Record diagnose(Cause cause) {
-        BrokerFacts quiet = broker(null, null, null, null);
+        BrokerFacts quiet = broker(List.of(), List.of(), null, null);
         List<StorageFacts.Symptom> symptom = List.of(new StorageFacts.Symptom(TOPIC, ERROR, 1, COPIES));
         return switch (cause) {
             case OWNER_NOT_EXAMINED -> {
@@ -229,7 +237,16 @@ class DiagnosisOutputTest {
                 List<Subscription> waiting =
                         List.of(new Subscription("billing", true, READY, 9, 9, "", null, false, null));
                 sources.put(new TopicFacts(
-                        TOPIC, OWNER, State.LOADED, List.of(), List.of(), waiting, List.of(), List.of(), null, true));
+                        TOPIC,
+                        OWNER,
+                        State.LOADED,
+                        List.of(),
+                        List.of(),
+                        waiting,
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        true));
                 yield sources.diagnose();
             }
             case SHARED_LOG ->
@@ -299,16 +316,18 @@ class DiagnosisOutputTest {
             case COORDINATOR_RECOVERING ->
                 cluster(quiet.with(
                         List.of(recovery(LogKind.logOfCoordinator(0), RecoveryPhase.RECOVERING, null)), List.of()));
-            case COORDINATOR_FULL -> cluster(broker(null, List.of(new BrokerFacts.Full(0, 100, 100)), null, null));
+            case COORDINATOR_FULL -> cluster(broker(List.of(), List.of(new BrokerFacts.Full(0, 100, 100)), null, null));
             case SNAPSHOT_SKIPPED ->
                 cluster(quiet.with(new StorageFacts(List.of(), symptom, List.of(), List.of(), List.of(), List.of())));
             case LEDGERS_UNREADABLE ->
                 cluster(quiet.with(new StorageFacts(List.of(), List.of(), symptom, List.of(), List.of(), List.of())));
-            case GUARDS_BYPASSED -> cluster(broker(List.of("late-ack"), null, null, null));
+            case GUARDS_BYPASSED -> cluster(broker(List.of("late-ack"), List.of(), null, null));
             case CERTIFICATE_EXPIRED ->
-                cluster(broker(null, null, null, NOW - DAY), broker(null, null, "broker-2:8080", null));
-            case OUTSIDE_CLUSTER -> cluster(broker(null, null, OWNER.broker(), NOW + 31 * DAY));
-            case CERTIFICATE_EXPIRING -> cluster(broker(null, null, null, NOW + 29 * DAY));
+                cluster(
+                        broker(List.of(), List.of(), null, NOW - DAY),
+                        broker(List.of(), List.of(), "broker-2:8080", null));
+            case OUTSIDE_CLUSTER -> cluster(broker(List.of(), List.of(), OWNER.broker(), NOW + 31 * DAY));
+            case CERTIFICATE_EXPIRING -> cluster(broker(List.of(), List.of(), null, NOW + 29 * DAY));
         };
     }
 
@@ -329,7 +348,7 @@ class DiagnosisOutputTest {
 
     private Record loaded(List<RecoveryFacts> recoveries, List<Hold> holds) {
         sources.put(new TopicFacts(
-                TOPIC, OWNER, State.LOADED, recoveries, holds, List.of(IDLE), List.of(), List.of(), null, false));
+                TOPIC, OWNER, State.LOADED, recoveries, holds, List.of(IDLE), List.of(), List.of(), List.of(), false));
         return sources.diagnose();
     }
 
@@ -356,7 +375,6 @@ class DiagnosisOutputTest {
                         gap != null,
                         ERROR,
                         List.of(),
-                        null,
                         0,
                         CursorAdvice.Role.SUBSCRIPTION,
                         false,

@@ -74,7 +74,8 @@ class ExplainerTest {
                 LogKind.logOfCoordinator(0), FakeSources.COORDINATOR, null, RecoveryPhase.STOPPED, Problem.LOST);
         cluster.coordinators.add(stopped);
         cluster.around = new ClusterFacts(
-                List.of(new BrokerFacts(List.of(stopped), List.of(), 1, BrokerFacts.Transactions.NONE, null, null)),
+                List.of(new BrokerFacts(
+                        List.of(stopped), List.of(), 1, BrokerFacts.Transactions.NONE, List.of(), List.of())),
                 new TreeMap<>(Map.of("b:1", "broker b:1 does not have the plug-in")),
                 Optional.of(new BookieFacts(1, List.of(), List.of("bk2:3181", "bk3:3181"), 2)),
                 Optional.of(2));
@@ -135,7 +136,8 @@ class ExplainerTest {
                 LogKind.logOfCoordinator(0), FakeSources.COORDINATOR, null, RecoveryPhase.STOPPED, Problem.LOST);
         cluster.coordinators.add(stopped);
         cluster.around = new ClusterFacts(
-                List.of(new BrokerFacts(List.of(stopped), List.of(), 1, BrokerFacts.Transactions.NONE, null, null)),
+                List.of(new BrokerFacts(
+                        List.of(stopped), List.of(), 1, BrokerFacts.Transactions.NONE, List.of(), List.of())),
                 new TreeMap<>(Map.of("b:1", "broker b:1 did not answer")),
                 Optional.of(new BookieFacts(1, List.of(), List.of("bk2:3181"), 1)),
                 Optional.of(2));
@@ -400,7 +402,6 @@ class ExplainerTest {
                 lost,
                 "error",
                 List.of(),
-                next,
                 before,
                 CursorAdvice.Role.SUBSCRIPTION,
                 false,
@@ -411,15 +412,6 @@ class ExplainerTest {
         assertThat(commands(only(cause)))
                 .hasSize(commands)
                 .isSubsetOf("pulsar-admin topics reset-cursor --subscription s --messageId 47:0 " + TOPIC);
-    }
-
-    @Test
-    void noResetIsAdvisedIfAnOlderOwnerDoesNotSayWhetherTheSubscriptionIsReplicated() {
-        TopicFacts.Unreadable entry =
-                new TopicFacts.Unreadable(44, 0, true, "error", List.of(), 47L, 0, null, false, null, null, null);
-        loaded(TOPIC, new Subscription("s", true, READY, 9, 9, "", entry, false, null));
-
-        assertThat(commands(only("messages_lost"))).isEmpty();
     }
 
     @Test
@@ -456,7 +448,7 @@ class ExplainerTest {
     void unreadSnapshotsMatterOnlyUntilTheTopicIsLoaded(State state, String cause, int incomplete) {
         cluster.snapshots = CompletableFuture.failedFuture(new TimeoutException());
         cluster.put(new TopicFacts(
-                TOPIC, OWNER, state, List.of(), List.of(), List.of(), List.of(), List.of(), null, false));
+                TOPIC, OWNER, state, List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), false));
         only(cause);
         assertThat(cluster.diagnose().incomplete()).hasSize(incomplete);
     }
@@ -538,7 +530,7 @@ class ExplainerTest {
                 List.of(subscription),
                 List.of(),
                 List.of(),
-                null,
+                List.of(),
                 false));
     }
 
@@ -552,7 +544,7 @@ class ExplainerTest {
                 List.of(waiting(NONE, "")),
                 List.of(),
                 List.of(),
-                null,
+                List.of(),
                 false));
     }
 

@@ -27,11 +27,6 @@ public record CursorAdvice(String topic, String cursor, Role role, boolean isTop
      */
     public record Gap(String last, String next, boolean givenUp, boolean passedAtLoad) {}
 
-    public static Step forOlderOwner() {
-        return Step.of(
-                "The topic's broker runs an earlier release, which does not say what is safe. Upgrade it, and diagnose again.");
-    }
-
     public static Step forTheOthers() {
         return Step.of("Those steps are for the first example; diagnose again for the next.");
     }

@@ -18,7 +18,7 @@ public enum Problem {
     REFUSED,
     UNAVAILABLE,
     SNAPSHOT_UNAVAILABLE,
-    /** The log was fenced or closed. Brokers of release 1.0.0 do not know this name. */
+    /** The log was fenced or closed. */
     MOVED,
     /** An exception that nothing has classified. */
     OTHER;

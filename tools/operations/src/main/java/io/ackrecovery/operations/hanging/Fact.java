@@ -69,12 +69,12 @@ public enum Fact {
     /** A scalable coordinator has assigned this id, and its record has expired or is not understood. */
     SCALABLE_UNKNOWN,
 
-    /** An examined log has lost or skipped entries, so a missing record proves nothing. Release 1.1.0 refuses this. */
+    /** An examined log has lost or skipped entries, so a missing record proves nothing. */
     ENTRIES_LOST,
 
     /**
      * This Pulsar cluster has no coordinator with the id's number. Comes with {@link #NEVER_ASSIGNED}, and changes only
-     * the advice. Release 1.6.0 refuses this.
+     * the advice.
      */
     NO_COORDINATOR,
 

@@ -275,7 +275,7 @@ public final class Ruling {
      * @param hasDeletedTopic whether the coordinator waits for a topic that does not exist
      */
     public List<String> commands(TxnId transaction, Collection<String> topics, boolean hasDeletedTopic) {
-        // The pulsar-admin extension up to 1.4.0 finds the decision in a command only if another option follows it.
+        // A command for an id that may be reused is only a preview, and shows what all logs have of that id.
         boolean search = needsSearch() || idMayBeReused();
         return offered().stream()
                 .map(end ->

@@ -40,7 +40,7 @@ public final class CoordinatorLoader implements AutoCloseable {
         this.link = link;
     }
 
-    /** The owner may run an earlier version of the plug-in, which lets such transactions time out. */
+    /** A coordinator with transactions in doubt is loaded only at an operator's command, never by a check. */
     CompletableFuture<Void> loadUnlessInDoubt(long id) {
         return unloaded.hasDoubts(id)
                 .thenCompose(hasDoubts -> hasDoubts

@@ -58,7 +58,7 @@ public final class Requests {
                 .collect(Collectors.toSet());
     }
 
-    /** A search does not report its own failure as a fact, which brokers of release 1.0.0 would refuse. */
+    /** A search does not report its own failure as a fact, so each reader of its progress derives it. */
     public static Set<Fact> facts(SearchProgress searched) {
         return Fact.union(
                 facts(searched.facts()),

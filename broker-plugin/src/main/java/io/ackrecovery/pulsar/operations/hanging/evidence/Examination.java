@@ -104,7 +104,7 @@ public record Examination(
                 && (!participants.isEmpty() || ruling.decision().isPresent())) {
             notes.add(ruling.reason());
         }
-        // Earlier versions of pulsar-admin print only the notes.
+        // A client of the API may show only the notes.
         EndAdvice advice = EndAdvice.of(ruling);
         Ruling.End commit = ruling.end(Decision.COMMIT);
         if (commit.refusal().isEmpty()
@@ -140,7 +140,7 @@ public record Examination(
                 coordinatorAnswer.equals(Coordinators.notLoaded()));
     }
 
-    /** Without the coordinator, what the logs say: earlier versions of pulsar-admin compare this field between brokers. */
+    /** Without the coordinator, what the logs say, so that a client can compare this field between brokers. */
     private Optional<Decision> decision() {
         return (coordinatorAnswer.isUnassigned() ? evidence : evidence.and(Set.of(Fact.FORGOTTEN)))
                 .ruling()

@@ -6,7 +6,7 @@ import {historyItem} from "./history.js";
 import {command, request} from "./requests.js";
 import {recoveryUrl} from "./scope.js";
 
-/** A broker of release 1.6.0 or earlier does not say which cautions hold after a step, nor does one without the tools. */
+/** A broker without the tools for hanging transactions does not say which cautions hold after a step. */
 const CAUTIONS_NOT_KNOWN =
   "This broker does not say what to avoid now. Start no client with transactions before you have read docs/hanging.md.";
 
