@@ -507,6 +507,19 @@ class AckRecoveryCommandsTest {
     }
 
     @Test
+    void aBrokerWhoseVersionCannotBeForwardedIsNotCalledOld() throws Exception {
+        String quiet = "{\"checkedAt\": \"now\"}";
+        broker.on("GET brokers", 200, TWO_BROKERS)
+                .on("GET brokers/a/version", 200, version("1.7.0"))
+                .on("GET brokers/a/hanging/now", 200, quiet)
+                .on("GET brokers/b/version", 502, "{\"error\":\"broker b does not have the plug-in\"}");
+        assertFails("broker b does not have the plug-in", "find-hanging", Map.of());
+
+        broker.on("GET hanging/now?broker=b", 200, quiet);
+        assertThat(run("find-hanging", Map.of())).startsWith("No hanging transaction");
+    }
+
+    @Test
     void withoutARulingAFindingKeepsTheWarningsOfItsBroker() {
         broker.on("GET brokers", 200, "{\"brokers\":[\"a\"]}").on("GET brokers/a/hanging/now", 200, """
                 {"checkedAt": "now", "count": 1, "transactions": [{"transaction": "(0,1)", "facts": ["acks_open"],
