@@ -88,6 +88,7 @@ record FolderCheck(String file, BiConsumer<String, String> findings) {
         return "User " + USER + " cannot write to " + path + ", so a broker under this user would not start: ";
     }
 
+    /** Quotes by itself, because the check runs before the nested jars with {@code Shell} can be loaded. */
     private static String create(Path folder) {
         return "run \"install -d -o BROKER_USER '" + folder.toString().replace("'", "'\\''") + "'\" as root";
     }

@@ -2,6 +2,7 @@ package io.ackrecovery.pulsaradmin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ackrecovery.operations.text.Shell;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -106,8 +107,9 @@ final class Recoveries {
     String confirmation() throws Exception {
         return scope().named()
                         .filter(any -> wanted.broker().isEmpty())
-                        .map(id -> "--broker '" + id + "' ")
-                        .orElse("") + "--yes";
+                        .map(id -> "--broker " + Shell.word(id) + " ")
+                        .orElse("")
+                + "--yes";
     }
 
     /** The recovery with its gaps. */

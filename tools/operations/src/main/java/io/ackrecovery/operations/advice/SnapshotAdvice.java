@@ -3,6 +3,7 @@ package io.ackrecovery.operations.advice;
 import io.ackrecovery.log.bookkeeper.BufferSnapshots;
 import io.ackrecovery.log.bookkeeper.SnapshotDamage.Part;
 import io.ackrecovery.operations.advice.Advice.Step;
+import io.ackrecovery.operations.text.Shell;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -31,7 +32,8 @@ public final class SnapshotAdvice {
                 "Do not just delete the snapshot topic: that can deliver aborted messages. Stop the producers and"
                         + " consumers of the namespace. This audit changes nothing, and prints the next steps: save its"
                         + " output. Adapt the path of broker.conf.",
-                "bin/ack-recovery audit --broker-conf /opt/pulsar/conf/broker.conf --namespace " + namespace);
+                "bin/ack-recovery audit --broker-conf /opt/pulsar/conf/broker.conf --namespace "
+                        + Shell.word(namespace));
     }
 
     /** For a topic that was loaded without its snapshot, if no bookie is known to be the cause. */

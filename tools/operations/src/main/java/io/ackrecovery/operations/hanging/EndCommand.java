@@ -1,5 +1,6 @@
 package io.ackrecovery.operations.hanging;
 
+import io.ackrecovery.operations.text.Shell;
 import io.ackrecovery.store.internal.Decision;
 import io.ackrecovery.store.record.TxnId;
 import java.net.URLEncoder;
@@ -28,7 +29,7 @@ public final class EndCommand {
                 topics.stream().distinct().sorted().map(EndCommand::encoded).collect(Collectors.joining(","));
         // Without --topics, --give-up, --search and --yes, a transaction in doubt ends at once instead of being shown.
         boolean hasNoOtherOption = names.isEmpty() && !giveUp;
-        return "pulsar-admin ack-recovery end-transaction --transaction '" + transaction + "'"
+        return "pulsar-admin ack-recovery end-transaction --transaction " + Shell.word(transaction.toString())
                 + (names.isEmpty() ? "" : " --topics " + names)
                 + " --" + decision
                 + (giveUp ? " --give-up" : "")
