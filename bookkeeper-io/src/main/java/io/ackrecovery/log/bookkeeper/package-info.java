@@ -35,8 +35,8 @@
  *
  * Only {@code FailureClassifier} maps a throwable to a {@link io.ackrecovery.log.LogException}, by its
  * {@code FailureKind} and {@code FailureContext}. {@code LossEvidence} checks whether a single entry is lost, and
- * {@code BookieWatch} notices when a bookie returns. {@code Bookies} asks one bookie directly, for example for its
- * {@code RawCopy} of an entry. {@code LastLedgerCheck}, {@code MissingLedgers}, {@code DroppedLedgers} and
+ * {@code BookieWatch} notices when a bookie returns. {@code Bookies} asks one bookie directly.
+ * {@code LastLedgerCheck}, {@code MissingLedgers}, {@code DroppedLedgers} and
  * {@code UncountedEntries} find what a managed ledger does not report. {@code StoredApprovals} and {@code TopicApprovals} keep the approved gaps.
  *
  * <h2>Snapshots of transaction buffers</h2>

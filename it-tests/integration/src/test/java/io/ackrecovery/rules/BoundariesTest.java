@@ -18,6 +18,8 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.LocationProvider;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.ackrecovery.store.record.MalformedRecord;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -95,6 +97,8 @@ class BoundariesTest {
             .definedBy(LOG)
             .layer("store-actors")
             .definedBy(STORE)
+            .layer("operations")
+            .definedBy(SHARED_BY_TOOLS)
             .layer("simulation")
             .definedBy(SIMULATION)
             .layer("admin")
@@ -111,14 +115,32 @@ class BoundariesTest {
             .mayOnlyBeAccessedByLayers("admin", "broker-plugin", "cli")
             .whereLayer("simulation")
             .mayOnlyBeAccessedByLayers("cli")
+            .whereLayer("operations")
+            .mayOnlyBeAccessedByLayers("broker-plugin", "cli")
             .whereLayer("store-actors")
-            .mayOnlyBeAccessedByLayers("simulation", "broker-plugin", "cli")
+            .mayOnlyBeAccessedByLayers("operations", "simulation", "broker-plugin", "cli")
             .whereLayer("admin")
             .mayOnlyBeAccessedByLayers("broker-plugin", "cli")
             .whereLayer("bookkeeper-io")
-            .mayOnlyBeAccessedByLayers("store-actors", "simulation", "broker-plugin", "cli")
+            .mayOnlyBeAccessedByLayers("store-actors", "operations", "simulation", "broker-plugin", "cli")
             .whereLayer("supervisor")
-            .mayOnlyBeAccessedByLayers("cluster", "store-actors", "simulation", "admin", "broker-plugin", "cli");
+            .mayOnlyBeAccessedByLayers(
+                    "cluster", "store-actors", "operations", "simulation", "admin", "broker-plugin", "cli");
+
+    @ArchTest
+    static final ArchRule theCoreKnowsNoTool = noClasses()
+            .that()
+            .resideInAnyPackage(SUPERVISOR, LOG, STORE)
+            .should()
+            .dependOnClassesThat(
+                    resideInAnyPackage("io.ackrecovery..").and(not(resideInAnyPackage(SUPERVISOR, LOG, STORE))));
+
+    /** A package and its subpackages count separately. A link in a comment is no dependency. */
+    @ArchTest
+    static final ArchRule packagesOfTheCoreAndTheSharedToolsHaveNoCycles = slices().assignedFrom(
+                    eachPackageOf(SUPERVISOR, LOG, STORE, SHARED_BY_TOOLS, ADMIN))
+            .should()
+            .beFreeOfCycles();
 
     @ArchTest
     static final ArchRule packagesOfThePluginHaveNoCycles =
@@ -236,6 +258,21 @@ class BoundariesTest {
                 .should()
                 .accessTargetWhere(readsWallClock())
                 .check(classes);
+    }
+
+    private static SliceAssignment eachPackageOf(String... packages) {
+        DescribedPredicate<JavaClass> included = resideInAnyPackage(packages);
+        return new SliceAssignment() {
+            @Override
+            public SliceIdentifier getIdentifierOf(JavaClass type) {
+                return included.test(type) ? SliceIdentifier.of(type.getPackageName()) : SliceIdentifier.ignore();
+            }
+
+            @Override
+            public String getDescription() {
+                return "each package of " + String.join(", ", packages);
+            }
+        };
     }
 
     private static DescribedPredicate<JavaAccess<?>> readsWallClock() {

@@ -1,2 +1,2 @@
-/** What the admin API shows of hanging transactions, and what it needs from a broker to end them. */
+/** The endpoints for hanging transactions, what they show, and what they need from a broker to end them. */
 package io.ackrecovery.admin.hanging;
