@@ -63,6 +63,9 @@ class PulsarAdminIT {
     @Test
     void retriesStoppedRecoveriesWithTheCredentialsOfTheClientConf() throws Exception {
         String retry = "POST recoveries/retry?scope=cluster&topic=persistent%3A%2F%2Ft%2Fn%2Forders";
+        broker.on(
+                "GET recoveries?scope=cluster&topic=persistent%3A%2F%2Ft%2Fn%2Forders",
+                200, page("null", recovery("orders", "billing", "stopped")));
         broker.on(retry, 200, """
                 {"retried": 1, "next": null, "refused":
                   [{"id": "x", "topic": "persistent://t/n/orders", "subscription": "shipping", "error": "it has just been closed"}]}
@@ -70,7 +73,7 @@ class PulsarAdminIT {
 
         Ran ran = run("retry", "--topic", "persistent://t/n/orders");
 
-        assertThat(broker.commands()).containsExactly(retry + "  Bearer secret");
+        assertThat(broker.commands()).as("%s", ran).containsExactly(retry + "  Bearer secret");
         assertThat(ran.out()).contains("Retried: 1");
         assertThat(ran.err()).contains("1 of 2 recoveries cannot be retried", "shipping: it has just been closed");
         assertThat(ran.code()).isEqualTo(1);
