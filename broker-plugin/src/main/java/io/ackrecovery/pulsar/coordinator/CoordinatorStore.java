@@ -39,7 +39,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -299,7 +298,7 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
                 .filter(transaction -> transaction.inDoubt() || isOverruled(transaction))
                 .map(transaction -> transaction.records().get(0).txnId())
                 .collect(Collectors.toCollection(LinkedHashSet::new));
-        return reserveIds()
+        return reserveIds(clock)
                 .thenCompose(reserved -> load.calls().run(() -> {
                     transactions.deleteGaps(unfinished);
                     unfinished.forEach(this::publish);
@@ -313,14 +312,14 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
      * Makes sure that no transaction number is assigned twice. After a loss, the lost records may have had higher numbers than all that
      * are left. The reserved numbers, and those that participants must keep open, are durable before the coordinator is ready.
      */
-    private CompletableFuture<Void> reserveIds() {
+    private CompletableFuture<Void> reserveIds(InstantSource clock) {
         long last = ids.last();
         ReservedIds replayed = new ReservedIds(
                 new TransactionCounter(Math.max(last, transactions.highestId())),
                 kept.upTo(getManagedLedger().getLedgersInfo().lastKey()));
         ReservedIds reserved = (transactions.isIncomplete() ? replayed.afterSkip() : replayed)
                 .keeping(transactions.lastGap())
-                .beyond(highestDecided, ThreadLocalRandom.current().nextLong());
+                .beyond(highestDecided, clock.millis());
         // First, because a counter that has moved does not show which numbers it has passed.
         CompletableFuture<Void> stored = reserved.kept().equals(kept)
                 ? CompletableFuture.completedFuture(null)
