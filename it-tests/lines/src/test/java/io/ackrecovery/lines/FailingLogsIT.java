@@ -18,7 +18,6 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -26,10 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Measures {@link FailingLogs} with and without the plug-in, side by side: the requests to ZooKeeper during the outage, and the time from
  * the remedy to service. {@code -Dackrecovery.it.failing=100:25,1000:300} names the failing logs and the seconds of each outage.
  */
-@EnabledIfSystemProperty(named = FailingLogsIT.OUTAGES, matches = ".+")
 class FailingLogsIT {
-
-    static final String OUTAGES = "ackrecovery.it.failing";
 
     private static final Duration LIMIT = Duration.ofSeconds(150);
 
@@ -52,7 +48,7 @@ class FailingLogsIT {
     private record Figures(Cost total, Cost atTheEnd, long coordinatorMillis, long subscriptionMillis) {}
 
     static Stream<Outage> outages() {
-        return Stream.of(System.getProperty(OUTAGES).split(","))
+        return Stream.of(System.getProperty("ackrecovery.it.failing", "100:25").split(","))
                 .map(outage -> outage.split(":", 2))
                 .map(parts -> new Outage(Integer.parseInt(parts[0]), Duration.ofSeconds(Long.parseLong(parts[1]))));
     }
@@ -60,13 +56,14 @@ class FailingLogsIT {
     @ParameterizedTest
     @MethodSource("outages")
     @Timeout(value = 1, unit = TimeUnit.HOURS)
-    void anOutageCostsNoMoreRequestsThanOnStock(Outage outage) throws Exception {
+    void anOutageCostsNoMoreOperationsThanOnStock(Outage outage) throws Exception {
         Future<Figures> stock = threads.submit(() -> measure(BrokerCluster.STOCK, outage));
         Future<Figures> ours = threads.submit(() -> measure(BrokerCluster.OURS, outage));
         System.out.printf("%s%nstock:   %s%nplug-in: %s%n", outage, stock.get(), ours.get());
 
-        assertThat(ours.get().total().requests())
-                .isLessThanOrEqualTo(stock.get().total().requests());
+        // How many operations share a request depends on their timing, and on the release of Pulsar.
+        assertThat(ours.get().total().operations())
+                .isLessThanOrEqualTo(stock.get().total().operations());
     }
 
     private Figures measure(String provider, Outage outage) throws Exception {
