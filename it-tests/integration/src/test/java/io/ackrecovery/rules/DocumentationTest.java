@@ -179,7 +179,8 @@ class DocumentationTest {
 
         assertThat(inPages("\\b(?:PULSAR_PREFIX_)?(ackRecovery[A-Z]\\w+)"))
                 .filteredOn(name -> !reference.contains("<br>`" + name + "`"))
-                .containsExactly("ackRecoveryTopic", "ackRecoveryTransactions"); // Properties of managed ledgers.
+                // Properties of managed ledgers and cursors.
+                .containsExactly("ackRecoveryCommitted", "ackRecoveryTopic", "ackRecoveryTransactions");
     }
 
     @Test

@@ -34,7 +34,8 @@ class MetadataWritesTest {
             "org.apache.pulsar.broker.resources.",
             "(set|create|update|delete|clear|mark).*",
             "org.apache.bookkeeper.mledger.",
-            "(asyncSet|asyncDelete|set|put|delete|remove)(Cursor)?Propert.*|(asyncUpdate|asyncRemove|remove)(Ledger|Cursor|Managed).*",
+            // Not putProperty, which changes a cursor's position in memory.
+            "putCursorProperty|(asyncSet|asyncDelete|set|delete|remove)(Cursor)?Propert.*|(asyncUpdate|asyncRemove|remove)(Ledger|Cursor|Managed).*",
             "org.apache.bookkeeper.meta.",
             "(create|write|remove)LedgerMetadata",
             "org.apache.bookkeeper.client.",
