@@ -5,17 +5,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Coordinators;
+import io.ackrecovery.it.support.Interception;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SharedCluster;
 import io.ackrecovery.it.support.SharedCluster.ForStock;
 import io.ackrecovery.it.support.TransactionClient;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
+import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.MessageId;
@@ -248,10 +251,16 @@ class RefusedSubscriptionIT {
         assertThat(delivered(owner)).containsExactly(0, 2);
     }
 
-    private static boolean isHeld(Namesake namesake, TxnID transaction) {
+    /** The statistics only count individual acknowledgements, and include the open transactions of the namesake. */
+    private static boolean isHeld(Namesake namesake, TxnID transaction) throws Exception {
         PersistentSubscription subscription = broker.loaded(namesake.topic()).getSubscription(namesake.name());
-        return subscription.getTransactionPendingAckStats(false).ongoingTxnSize > 0
-                || subscription.getTransactionInPendingAckStats(transaction).cumulativeAckPosition != null;
+        PendingAckHandleImpl handle = (PendingAckHandleImpl) subscription.getPendingAckHandle();
+        synchronized (handle) {
+            Map<?, ?> individual =
+                    (Map<?, ?>) Interception.field(PendingAckHandleImpl.class, "individualAckOfTransaction", handle);
+            return (individual != null && individual.containsKey(transaction))
+                    || handle.getTransactionInPendingAckStats(transaction).cumulativeAckPosition != null;
+        }
     }
 
     /** No record in the log would restore the commit after a crash. */
