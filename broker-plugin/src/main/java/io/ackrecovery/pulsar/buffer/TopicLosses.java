@@ -13,6 +13,7 @@ import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.pulsar.compat.StockInternals;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -102,8 +103,22 @@ final class TopicLosses {
      */
     boolean hasDroppedMarkers() {
         return Stream.concat(lostLedgers.stream(), losses.ends().keySet().stream())
-                .anyMatch(ledger -> !ledgers.getLedgersInfo().containsKey(ledger)
-                        && ledgers.getLedgersInfo().lowerKey(ledger) != null);
+                .anyMatch(this::isDropped);
+    }
+
+    /** A terminated topic gets no ledger after the lost one, but has stored the position of its last entry. */
+    private Optional<Long> lostEnd() {
+        return Optional.of(ledgers)
+                .filter(ManagedLedger::isTerminated)
+                .map(ManagedLedger::getLastConfirmedEntry)
+                .filter(last -> last.getEntryId() >= 0)
+                .map(Position::getLedgerId)
+                .filter(this::isDropped);
+    }
+
+    private boolean isDropped(long ledger) {
+        return !ledgers.getLedgersInfo().containsKey(ledger)
+                && ledgers.getLedgersInfo().lowerKey(ledger) != null;
     }
 
     Losses current() {
@@ -119,7 +134,9 @@ final class TopicLosses {
         return new ForwardingLog(replayed) {
             @Override
             public List<Long> missingLedgers() {
-                return MissingLedgers.inReplay(lostLedgers, startingPoint().orElseThrow(), Set.of(), losses);
+                Set<Long> missing = new HashSet<>(lostLedgers);
+                lostEnd().ifPresent(missing::add);
+                return MissingLedgers.inReplay(missing, startingPoint().orElseThrow(), Set.of(), losses);
             }
 
             @Override

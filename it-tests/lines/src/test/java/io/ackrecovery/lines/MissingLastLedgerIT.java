@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.pulsar.client.api.Consumer;
+import org.apache.pulsar.client.api.MessageIdAdv;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.naming.TopicName;
@@ -117,6 +118,38 @@ class MissingLastLedgerIT {
             assertThat(status.get(INTACT).get("gaps")).isEmpty();
             assertThat(afterLoad.log(bufferOf(INTACT)).get("verdict").asText()).isEqualTo("loads");
             assertThat(afterLoad.log(bufferOf(INTACT)).get("onStock")).isEmpty();
+        }
+    }
+
+    /** Pulsar gives it no new ledger, so the lost one does not lie between two others. */
+    @Test
+    void aTerminatedTopicShowsItsLostLastLedger() throws Exception {
+        try (BrokerCluster cluster = new BrokerCluster();
+                RunningBroker broker = cluster.run(BrokerCluster.OURS, conf -> {
+                    BrokerCluster.useDefaults(conf);
+                    BrokerCluster.serveApi(conf);
+                })) {
+            Map<String, Long> last = new HashMap<>();
+            for (String topic : List.of(PASSED, INTACT)) {
+                broker.client().subscribe(topic).close();
+                commit(broker, topic, 0);
+                broker.unload(topic);
+                load(broker, topic);
+                commit(broker, topic, 1);
+                last.put(
+                        topic,
+                        ((MessageIdAdv) broker.broker()
+                                        .getAdminClient()
+                                        .topics()
+                                        .terminateTopicAsync(topic)
+                                        .get())
+                                .getLedgerId());
+                broker.unload(topic);
+            }
+            broker.broker().getBookKeeperClient().deleteLedger(last.get(PASSED));
+
+            assertOnlyGap(load(broker, PASSED), last.get(PASSED));
+            assertThat(load(broker, INTACT).get("gaps")).isEmpty();
         }
     }
 
