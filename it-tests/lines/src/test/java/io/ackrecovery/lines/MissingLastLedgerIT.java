@@ -18,6 +18,7 @@ import io.ackrecovery.it.support.TransactionClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -53,6 +54,9 @@ class MissingLastLedgerIT {
 
     @TempDir
     private Path folder;
+
+    /** Of the audits. Checked last, so that a wrong one does not hide what consumers receive. */
+    private final List<Integer> exitCodes = new ArrayList<>();
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -118,6 +122,7 @@ class MissingLastLedgerIT {
             assertThat(status.get(INTACT).get("gaps")).isEmpty();
             assertThat(afterLoad.log(bufferOf(INTACT)).get("verdict").asText()).isEqualTo("loads");
             assertThat(afterLoad.log(bufferOf(INTACT)).get("onStock")).isEmpty();
+            assertThat(exitCodes).containsExactly(2, 2);
         }
     }
 
@@ -205,6 +210,7 @@ class MissingLastLedgerIT {
                 TransactionClient.ack(consumer, next, 1);
                 TransactionClient.commit(next);
             }
+            assertThat(exitCodes).containsExactly(2);
         }
     }
 
@@ -280,7 +286,7 @@ class MissingLastLedgerIT {
     private AuditDocument audit(BrokerCluster cluster) throws Exception {
         try (JavaProcess process = JavaProcess.audit(
                 Files.createTempDirectory(folder, "audit"), "--metadata-url", cluster.metadataUrl())) {
-            assertThat(process.awaitExit()).isEqualTo(2);
+            exitCodes.add(process.awaitExit());
             return AuditDocument.of(process.out());
         }
     }
