@@ -1,11 +1,13 @@
 package io.ackrecovery.lines;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Multiset;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Coordinators;
+import io.ackrecovery.it.support.DirectSubscription;
 import io.ackrecovery.it.support.HangingCases;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
@@ -25,6 +27,7 @@ import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.api.proto.TxnAction;
 import org.apache.pulsar.metadata.api.MetadataStore;
 import org.apache.pulsar.metadata.impl.AbstractMetadataStore;
 import org.junit.jupiter.api.AfterAll;
@@ -47,6 +50,11 @@ class FailedReadsIT {
      */
     private static final Pattern MAY_BE_OURS =
             Pattern.compile("/ack-recovery.*|/managed-ledgers/(?!.*\\d-eu/sub$).*|/ledgers/(cookies.*|[\\d/]+L\\d+)");
+
+    /** For steps whose other reads are those of a load. */
+    private static final Pattern KEPT_OPEN = Pattern.compile("/ack-recovery/kept-open/.*");
+
+    private static final Pattern OF_LEFTOVERS = Pattern.compile("/ack-recovery/(kept-open|decisions)/.*");
 
     private static final ZooKeeperRelay RELAY = new ZooKeeperRelay();
 
@@ -71,6 +79,7 @@ class FailedReadsIT {
             conf.setMetadataStoreBatchingEnabled(false);
             conf.setBrokerDeleteInactiveTopicsEnabled(false);
             conf.getProperties().setProperty("ackRecoverySupervisorBackoffMin", "10ms");
+            conf.getProperties().setProperty("ackRecoveryBrokerConflictCheckInterval", "100ms");
         });
         client = broker.client();
         MetadataStore local = broker.broker().getLocalMetadataStore();
@@ -173,11 +182,7 @@ class FailedReadsIT {
             return () -> {
                 load(refused.topic());
                 refused.subscribe().close();
-                assertThat(broker.loaded(refused.topic())
-                                .getSubscription(refused.name())
-                                .getTransactionPendingAckStats(false)
-                                .ongoingTxnSize)
-                        .isOne();
+                assertThat(heldBy(refused)).isOne();
             };
         });
 
@@ -199,6 +204,32 @@ class FailedReadsIT {
         });
 
         assertThat(failed).contains("/ack-recovery/forgotten").anyMatch(path -> path.contains("/decisions"));
+        assertThat(below(failed, "kept-open")).as("the sync and the read").hasSize(2);
+        assertThat(below(failed, "used-ledgers"))
+                .as("at the load and at the first append")
+                .hasSizeGreaterThanOrEqualTo(2);
+    }
+
+    @Test
+    void theLoadOfACoordinatorWhoseCounterMustPassAStoredDecision() throws Exception {
+        Coordinators coordinators = Coordinators.of(broker.broker());
+        long decided = 5;
+        List<String> failed = failEachRead(KEPT_OPEN, run -> {
+            long id = 100 + run;
+            store.put("/ack-recovery/decisions/" + id + "-" + decided, "ABORT".getBytes(UTF_8), Optional.empty())
+                    .get();
+            return () -> {
+                coordinators.loadEventually(id);
+                assertThat(coordinators.begin(id).getLeastSigBits()).isGreaterThan(decided);
+            };
+        });
+
+        assertThat(failed)
+                .as("the sync, the read, and the read before the write")
+                .hasSizeGreaterThanOrEqualTo(3);
+        for (String path : failed) {
+            assertThat(store.get(path).get()).as(path).isPresent();
+        }
     }
 
     @Test
@@ -222,7 +253,79 @@ class FailedReadsIT {
             };
         });
 
-        assertThat(failed).anyMatch(path -> path.contains("/decisions"));
+        assertReadsOfALeftover(failed);
+    }
+
+    @Test
+    void theReleaseOfAcknowledgementsThatALowWaterMarkHasPassed() throws Exception {
+        assertReadsOfALeftover(failEachRead(OF_LEFTOVERS, run -> {
+            DirectSubscription orders = new DirectSubscription(broker, "passed" + run, 3, 1);
+            TxnID left = orders.acknowledgeEach(0, 1);
+            TxnID next = orders.acknowledgeEach(1, 2);
+            return () -> {
+                orders.subscription()
+                        .endTxn(0, next.getLeastSigBits(), TxnAction.COMMIT_VALUE, left.getLeastSigBits())
+                        .get();
+                Pause.until(() -> orders.subscription().getPositionInPendingAck(orders.entry(0)) == null);
+                assertThat(orders.delivered()).containsExactly(0, 2);
+            };
+        }));
+    }
+
+    @Test
+    void theReleaseOfAnEndedHolder() throws Exception {
+        assertReadsOfALeftover(failEachRead(OF_LEFTOVERS, run -> {
+            DirectSubscription orders = new DirectSubscription(broker, "holder" + run, 3, 1);
+            Transaction ended = client.begin();
+            TransactionClient.abort(ended);
+            orders.requestUpTo(ended.getTxnID(), 0).get();
+            TxnID next = orders.begin();
+            return () -> {
+                Pause.until(() -> orders.requestUpTo(next, 1)
+                        .handle((accepted, conflict) -> conflict == null)
+                        .get());
+                orders.commit(next);
+                assertThat(orders.delivered()).containsExactly(2);
+            };
+        }));
+    }
+
+    @Test
+    void theReleaseOfAnEndedTransactionInASubscriptionThatIsRefusedItsLog() throws Exception {
+        Namesake owner = Namesake.first(broker, TOPICS + "ended");
+        Namesake refused = Namesake.second(broker, TOPICS + "ended");
+        // The owner claims the log. If it stayed loaded, it would record the end.
+        TransactionClient.commit(owner.acknowledge(client.begin()));
+        broker.unload(owner.topic());
+        Transaction ended = broker.withStockStores(() -> refused.acknowledge(client.begin()));
+        broker.unload(refused.topic());
+        TransactionClient.abort(ended);
+
+        assertReadsOfALeftover(failEachRead(OF_LEFTOVERS, run -> {
+            broker.unload(refused.topic());
+            return () -> {
+                refused.subscribe().close();
+                Pause.until(() -> heldBy(refused) == 0);
+            };
+        }));
+    }
+
+    private static void assertReadsOfALeftover(List<String> failed) {
+        assertThat(below(failed, "decisions")).isNotEmpty();
+        assertThat(below(failed, "kept-open")).as("the sync and the read").hasSizeGreaterThanOrEqualTo(2);
+    }
+
+    private static List<String> below(List<String> paths, String root) {
+        return paths.stream()
+                .filter(path -> path.startsWith("/ack-recovery/" + root + "/"))
+                .toList();
+    }
+
+    private static long heldBy(Namesake namesake) {
+        return broker.loaded(namesake.topic())
+                .getSubscription(namesake.name())
+                .getTransactionPendingAckStats(false)
+                .ongoingTxnSize;
     }
 
     /** Pulsar's own reads of the topic can fail its load, which a client then repeats. */
@@ -234,8 +337,12 @@ class FailedReadsIT {
                 .get());
     }
 
-    /** Returns the paths of the failed reads. */
     private static List<String> failEachRead(Scenario scenario) throws Exception {
+        return failEachRead(MAY_BE_OURS, scenario);
+    }
+
+    /** Returns the paths of the failed reads. */
+    private static List<String> failEachRead(Pattern among, Scenario scenario) throws Exception {
         List<String> paths = new ArrayList<>();
         Set<String> tried = ConcurrentHashMap.newKeySet();
         while (true) {
@@ -245,7 +352,7 @@ class FailedReadsIT {
             CompletableFuture<String> failed = RELAY.failRead(path -> {
                 // Parallel reads change their order, so each path is counted by itself, without the numbers of the run.
                 String kind = path.replaceAll("\\d+", "");
-                return MAY_BE_OURS.matcher(path).matches() && tried.add(kind + " " + seen.add(kind, 1));
+                return among.matcher(path).matches() && tried.add(kind + " " + seen.add(kind, 1));
             });
             try {
                 steps.run();
@@ -256,7 +363,6 @@ class FailedReadsIT {
                 failed.cancel(false);
             }
             if (failed.isCancelled()) {
-                System.out.println("Failed reads: " + paths);
                 return paths;
             }
             paths.add(failed.get());

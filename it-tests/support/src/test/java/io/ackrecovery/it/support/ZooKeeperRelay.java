@@ -231,7 +231,8 @@ public final class ZooKeeperRelay implements AutoCloseable {
                         .map(Op::getPath)
                         .toList();
             // These requests begin with their path.
-            case OpCode.exists, OpCode.getData, OpCode.getChildren, OpCode.getChildren2 -> List.of(in.readString(""));
+            case OpCode.exists, OpCode.getData, OpCode.getChildren, OpCode.getChildren2, OpCode.sync ->
+                List.of(in.readString(""));
             default -> List.of();
         };
     }
