@@ -94,6 +94,14 @@ class HangingCheckTest {
                 .containsExactly(withSearch(Decision.COMMIT), withSearch(Decision.ABORT));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 1})
+    void aStepOfTheWallClockHidesNoForgottenTransaction(int hours) throws Exception {
+        beforeStep.put(2, () -> now = now.plus(Duration.ofHours(hours)));
+
+        assertThat(check().transactions()).hasSize(1);
+    }
+
     @Test
     void aStoredDecisionLeavesOneCommand() throws Exception {
         stored = Optional.of(Decision.COMMIT);
