@@ -27,6 +27,7 @@ import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.store.record.CoordinatorRecord;
 import io.ackrecovery.store.record.CoordinatorRecord.Operation;
 import io.ackrecovery.store.record.TxnId;
+import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.policy.Ticker;
 import io.netty.buffer.Unpooled;
 import io.netty.util.Timer;
@@ -39,6 +40,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -64,12 +66,16 @@ import org.apache.pulsar.transaction.coordinator.impl.TxnLogBufferedWriterConfig
 import org.apache.pulsar.transaction.coordinator.proto.TransactionMetadataEntry;
 import org.apache.pulsar.transaction.coordinator.proto.TransactionMetadataEntry.TransactionMetadataOp;
 import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Pulsar's own log and store of one transaction coordinator, except that the log is not replayed by itself: the store receives the {@link
  * CoordinatorTransactions} of a supervised replay. Used by one {@link CoordinatorLoadRequest}.
  */
 final class CoordinatorStore extends MLTransactionLogImpl implements CoordinatorTransactions.Owner {
+
+    private static final Logger LOG = LoggerFactory.getLogger(CoordinatorStore.class);
 
     private static final String HIGHEST_ID = MLTransactionSequenceIdGenerator.MAX_LOCAL_TXN_ID;
 
@@ -285,7 +291,27 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
     /** Makes an attempt to end each transaction that {@link GivenUpEnd#check} returns. */
     void endGivenUp(Function<TxnMeta, CompletableFuture<Void>> attempt) {
         givenUp.ifPresent(guard -> guard.check(store.unfinished())
-                .forEach(transaction -> guard.repeat(transaction.id(), () -> attempt.apply(transaction))));
+                .forEach(transaction -> ifReachable(
+                        transaction, () -> guard.repeat(transaction.id(), () -> attempt.apply(transaction)))));
+    }
+
+    /** Otherwise a later check returns the transaction again. */
+    private void ifReachable(TxnMeta transaction, Runnable repeat) {
+        Future<?> unused = topics.findAway(transaction).whenComplete((away, failure) -> {
+            if (failure != null) {
+                LOG.warn(
+                        "Waiting for a namespace whose policies cannot be read: transaction={} cause={}",
+                        transaction.id(),
+                        Causes.text(failure));
+            } else if (away.isPresent()) {
+                LOG.warn(
+                        "Waiting for a namespace that has left this Pulsar cluster: transaction={} topic={}",
+                        transaction.id(),
+                        away.get());
+            } else {
+                repeat.run();
+            }
+        });
     }
 
     /** Gives the replayed transactions to the store, which becomes ready. */

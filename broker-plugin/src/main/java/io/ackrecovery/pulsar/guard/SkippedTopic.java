@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * topic later aborts the transaction, although it was committed. This sends a request again if its owner has changed.
  */
 public final class SkippedTopic {
+
+    private static final int LOOKUPS_AT_ONCE = 16;
 
     private final PulsarService broker;
     private final TransactionMetadataStore coordinator;
@@ -76,6 +79,23 @@ public final class SkippedTopic {
                 .getTxnMeta(id)
                 .thenCompose(transaction -> sendAgain(transaction, commit, Set.of(), false))
                 .thenRun(() -> ending.remove(id));
+    }
+
+    /**
+     * A topic of the transaction that exists in a namespace that has left. An end cannot reach it, and could make Pulsar
+     * delete it: see {@link Namespaces}. Fails if that is not known.
+     */
+    public CompletableFuture<Optional<String>> findAway(TxnMeta transaction) {
+        return Stages.forEach(
+                        topicsOf(transaction).stream()
+                                .filter(TopicName::isValid)
+                                .toList(),
+                        LOOKUPS_AT_ONCE,
+                        topic -> Namespaces.hasLeft(broker, topic)
+                                .thenCompose(
+                                        hasLeft -> hasLeft ? mayExist(topic) : CompletableFuture.completedFuture(false))
+                                .thenApply(isAway -> Optional.of(topic).filter(any -> isAway)))
+                .thenApply(found -> found.stream().flatMap(Optional::stream).findFirst());
     }
 
     private Map<String, NamespaceEphemeralData> keepUnchanged(
@@ -151,6 +171,7 @@ public final class SkippedTopic {
                         (exists, terminated) -> exists && !terminated)
                 .thenCompose(canEnd -> canEnd
                         ? Namespaces.hasLeft(broker, topic)
+                                .exceptionally(unknown -> false)
                                 .thenCompose(hasLeft -> hasLeft ? afterLeaving(topic, mayLeaveOut) : delivered)
                         : CompletableFuture.completedFuture(null)));
     }
@@ -184,19 +205,23 @@ public final class SkippedTopic {
 
     /** Runs twice for every transaction, where streams would cost more than the lookups. */
     private CompletableFuture<Map<String, NamespaceEphemeralData>> owners(TxnMeta transaction) {
-        Set<String> topics = new HashSet<>(transaction.producedPartitions());
-        for (TransactionSubscription acked : transaction.ackedPartitions()) {
-            topics.add(acked.getTopic());
-        }
         CompletableFuture<Map<String, NamespaceEphemeralData>> owners =
                 CompletableFuture.completedFuture(new HashMap<>());
-        for (String topic : topics) {
+        for (String topic : topicsOf(transaction)) {
             owners = owners.thenCombine(owner(topic), (found, owner) -> {
                 found.put(topic, owner);
                 return found;
             });
         }
         return owners;
+    }
+
+    private static Set<String> topicsOf(TxnMeta transaction) {
+        Set<String> topics = new HashSet<>(transaction.producedPartitions());
+        for (TransactionSubscription acked : transaction.ackedPartitions()) {
+            topics.add(acked.getTopic());
+        }
+        return topics;
     }
 
     private CompletableFuture<NamespaceEphemeralData> owner(String topic) {

@@ -8,7 +8,8 @@ import org.apache.pulsar.common.naming.TopicName;
 /**
  * A namespace has left if its policies exclude this Pulsar cluster. Its topics that were not loaded still exist, and it
  * can return. Pulsar refuses lookups meanwhile, but its admin API for transactions still makes a broker acquire the
- * bundle. The next end of a transaction then loads the topic there, and Pulsar deletes it.
+ * bundle. The next end of a transaction then goes there without a lookup, and Pulsar deletes the topic when it loads.
+ * Only the wait for the topic's policies, if those are enabled and not cached, keeps it from loading.
  */
 public final class Namespaces {
 
@@ -17,7 +18,7 @@ public final class Namespaces {
 
     private Namespaces() {}
 
-    /** Whether the namespace of the topic has left. False if its policies cannot be read. */
+    /** Whether the namespace of the topic has left. Fails if its policies cannot be read. */
     public static CompletableFuture<Boolean> hasLeft(PulsarService broker, String topic) {
         NamespaceName namespace = TopicName.get(topic).getNamespaceObject();
         if (!isPlacedByPolicies(namespace.toString())) {
@@ -27,8 +28,7 @@ public final class Namespaces {
                 .getNamespaceResources()
                 .getPoliciesAsync(namespace)
                 .thenApply(policies -> policies.isPresent()
-                        && !broker.getBrokerService().isCurrentClusterAllowed(namespace, policies.get()))
-                .exceptionally(unknown -> false);
+                        && !broker.getBrokerService().isCurrentClusterAllowed(namespace, policies.get()));
     }
 
     /** Pulsar 4.0 also has names of three parts. Unless the second is "global", it names the Pulsar cluster. */

@@ -111,6 +111,23 @@ class SkippedTopicTest {
         assertThat(guard.confirmInAll(FIRST, true)).isCompleted();
     }
 
+    @Test
+    void aTopicIsAwayIfItExistsInANamespaceThatHasLeft() {
+        TxnMeta transaction = mock();
+        when(transaction.producedPartitions()).thenReturn(List.of("no://name", TOPIC));
+        answer(null, true);
+        assertThat(guard.findAway(transaction)).isCompletedWithValue(Optional.empty());
+
+        givePolicies(CompletableFuture.failedFuture(new MetadataStoreException("down")), false);
+        assertThat(guard.findAway(transaction)).isCompletedExceptionally();
+
+        givePolicies(completedFuture(Optional.of(new Policies())), false);
+        assertThat(guard.findAway(transaction)).isCompletedWithValue(Optional.of(TOPIC));
+
+        answer(null, false);
+        assertThat(guard.findAway(transaction)).isCompletedWithValue(Optional.empty());
+    }
+
     private void givePolicies(CompletableFuture<Optional<Policies>> policies, boolean isAllowed) {
         when(broker.getPulsarResources().getNamespaceResources().getPoliciesAsync(any()))
                 .thenReturn(policies);

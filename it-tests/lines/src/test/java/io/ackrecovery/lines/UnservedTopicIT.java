@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.broker.namespace.NamespaceService;
 import org.apache.pulsar.client.admin.PulsarAdmin;
+import org.apache.pulsar.client.admin.Transactions;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.MessageId;
 import org.apache.pulsar.client.api.SubscriptionType;
@@ -94,19 +95,89 @@ class UnservedTopicIT {
     }
 
     /** A stock coordinator leaves the transaction committing, and ends it in both topics when its client asks again. */
-    @ParameterizedTest
-    @ValueSource(strings = {"", "skipped-topic"})
-    void aRepeatedCommitReachesANamespaceThatReturns(String disabledGuards) throws Exception {
-        try (RunningBroker broker = runQuickly(conf -> {
-            conf.getProperties().setProperty("ackRecoveryHangingEnabled", "false");
-            conf.getProperties().setProperty("ackRecoveryBrokerDisabledGuards", disabledGuards);
-        })) {
-            TxnID transaction = sendToBoth(broker, "returns" + disabledGuards);
+    @Test
+    void aRepeatedCommitReachesANamespaceThatReturns() throws Exception {
+        try (RunningBroker broker = runQuickly(UnservedTopicIT::withoutCheck)) {
+            TxnID transaction = sendToBoth(broker, "returns");
             giveUp(broker, transaction, true);
             takeOff(broker);
-            awaitRepetitions(broker, transaction);
+            awaitGuard(broker, transaction);
 
             place(broker, HERE);
+            broker.client().end(transaction, true);
+
+            passLowWaterMark(broker);
+            assertThat(delivered(broker, unserved)).containsExactly(0, 1);
+            assertThat(delivered(broker, other)).containsExactly(0);
+        }
+    }
+
+    @Test
+    void aRepeatedCommitDeletesNoTopicOfANamespaceThatHasAnOwner() throws Exception {
+        try (RunningBroker broker = runWithoutTopicPolicies(UnservedTopicIT::withoutCheck)) {
+            TxnID transaction = sendToBoth(broker, "queried");
+            giveUp(broker, transaction, true);
+            takeOff(broker);
+            acquire(broker, transaction);
+
+            awaitGuard(broker, transaction);
+
+            long entriesMeanwhile = broker.loaded(other).getNumberOfEntries();
+            place(broker, HERE);
+            Pause.until(() -> hasEnded(broker, transaction));
+            assertIsWhole(broker);
+            assertThat(delivered(broker, other)).containsExactly(0);
+            assertThat(entriesMeanwhile).as("a message and no marker").isOne();
+        }
+    }
+
+    @Test
+    void anOperatorsCommitDeletesNoTopicOfANamespaceThatHasAnOwner() throws Exception {
+        try (RunningBroker broker = runWithoutTopicPolicies(HangingResource::configure)) {
+            TxnID transaction = sendToBoth(broker, "operator");
+            Coordinators.of(broker.broker()).shortenPatience(0, Duration.ofHours(1));
+            giveUp(broker, transaction, true);
+            takeOff(broker);
+            acquire(broker, transaction);
+            HangingResource hanging = new HangingResource(broker);
+
+            String answer = hanging.send(transaction, "commit", other);
+
+            assertThat(hasSchema(broker)).as("the schema exists").isTrue();
+            assertThat(answer).contains(unserved, "has left this Pulsar cluster");
+            assertThat(stepsOfDiagnosis(broker)).contains("Namespace missing local cluster", "set-clusters");
+            place(broker, HERE);
+            hanging.send(transaction, "commit", other);
+            assertThat(hasEnded(broker, transaction)).isTrue();
+            assertIsWhole(broker);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "skipped-topic"})
+    void aRepeatedCommitReachesANamespaceThatLeavesDuringIt(String disabledGuards) throws Exception {
+        assumeFalse(Release.isAtLeast("5.0.2"), "Pulsar itself waits");
+        try (RunningBroker broker = runQuickly(conf -> {
+            withoutCheck(conf);
+            conf.getProperties().setProperty("ackRecoveryBrokerDisabledGuards", disabledGuards);
+        })) {
+            TxnID transaction = sendToBoth(broker, "leaves" + disabledGuards);
+            giveUp(broker, transaction, true);
+            broker.setBundleActive(unserved, false);
+            await(broker.loaded(unserved).close(true));
+            Coordinators.of(broker.broker()).shortenPatience(0, Duration.ofMillis(400));
+            Pause.until(
+                    () -> hasEnded(broker, transaction) || broker.loaded(other).getNumberOfEntries() > 2);
+            Coordinators.of(broker.broker()).shortenPatience(0, Duration.ofHours(1));
+
+            try (LogLines lines = LogLines.withBroker()) {
+                place(broker, ELSEWHERE);
+                Pause.until(() -> hasEnded(broker, transaction) || count(lines, "End transaction fail") > 0);
+            }
+
+            assertThat(hasEnded(broker, transaction)).isFalse();
+            place(broker, HERE);
+            broker.setBundleActive(unserved, true);
             broker.client().end(transaction, true);
 
             passLowWaterMark(broker);
@@ -119,8 +190,7 @@ class UnservedTopicIT {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aRepeatedEndReachesASubscriptionThatReturnsWithoutItsClient(boolean commit) throws Exception {
-        try (RunningBroker broker =
-                runQuickly(conf -> conf.getProperties().setProperty("ackRecoveryHangingEnabled", "false"))) {
+        try (RunningBroker broker = runQuickly(UnservedTopicIT::withoutCheck)) {
             createTopics(broker, "holder-" + commit);
             broker.client().produce(unserved, 2);
             Transaction transaction = broker.client().begin();
@@ -128,7 +198,7 @@ class UnservedTopicIT {
             broker.client().produce(other, transaction, 0, 1);
             giveUp(broker, transaction.getTxnID(), commit);
             takeOff(broker);
-            awaitRepetitions(broker, transaction.getTxnID());
+            awaitGuard(broker, transaction.getTxnID());
             assertThat(hasEnded(broker, transaction.getTxnID())).isFalse();
 
             place(broker, HERE);
@@ -142,19 +212,13 @@ class UnservedTopicIT {
     @Test
     void aClientsOwnRepetitionDoesNotWaitWhereStockDoesNot() throws Exception {
         assumeFalse(Release.isAtLeast("5.0.2"), "Pulsar itself waits");
-        try (RunningBroker broker = runQuickly(conf -> {});
-                LogLines lines = LogLines.withBroker()) {
+        try (RunningBroker broker = runQuickly(conf -> {})) {
             TxnID transaction = sendToBoth(broker, "own");
             giveUp(broker, transaction, true);
             takeOff(broker);
-            Coordinators.of(broker.broker()).shortenPatience(0, Duration.ofSeconds(3));
-            Pause.until(() -> lines.all().stream().anyMatch(line -> line.startsWith("End transaction fail")));
-            Coordinators.of(broker.broker()).shortenPatience(0, Duration.ofHours(1));
+            awaitGuard(broker, transaction);
 
-            // Pulsar logs the failure of the guard's attempt just before that attempt ends.
-            Pause.until(() -> end(broker, transaction, true)
-                    .handle((none, failure) -> failure == null)
-                    .get());
+            broker.client().end(transaction, true);
 
             assertThat(delivered(broker, other)).containsExactly(0);
         }
@@ -174,7 +238,7 @@ class UnservedTopicIT {
             assertThat(isAcquired(broker)).isFalse();
             assertThat(found.toString()).contains("has left this Pulsar cluster");
 
-            awaitRepetitions(broker, transaction);
+            awaitGuard(broker, transaction);
             Coordinators.of(broker.broker()).shortenPatience(0, Duration.ofHours(1));
             diagnoses.ofCluster("transaction_hanging", unserved);
             assertThat(stepsOfDiagnosis(broker)).contains("Namespace missing local cluster", "set-clusters");
@@ -184,12 +248,9 @@ class UnservedTopicIT {
 
             shell.paste("pulsar-admin namespaces set-clusters --clusters " + HERE + " " + namespace);
             shell.paste(LOAD + unserved);
-            // From 5.0.2, Pulsar's own retries end it.
-            if (!Release.isAtLeast("5.0.2")) {
-                List<String> commands = DiagnosisResource.commands(diagnoses.ofTopic(unserved, "transaction_ending"));
-                assertThat(commands).singleElement().asString().contains("--commit");
-                shell.paste(commands.get(0).contains("--yes") ? commands.get(0) : commands.get(0) + " --yes");
-            }
+            List<String> commands = DiagnosisResource.commands(diagnoses.ofTopic(unserved, "transaction_ending"));
+            assertThat(commands).singleElement().asString().contains("--commit");
+            shell.paste(commands.get(0).contains("--yes") ? commands.get(0) : commands.get(0) + " --yes");
 
             Pause.until(() -> hasEnded(broker, transaction));
             passLowWaterMark(broker);
@@ -228,6 +289,12 @@ class UnservedTopicIT {
 
     private static RunningBroker runQuickly(java.util.function.Consumer<ServiceConfiguration> change) throws Exception {
         return cluster.run(BrokerCluster.OURS, change.andThen(LiveDefects::configure));
+    }
+
+    /** With them, the load of a topic waits for a reader whose lookup Pulsar refuses, unless the broker has them cached. */
+    private static RunningBroker runWithoutTopicPolicies(java.util.function.Consumer<ServiceConfiguration> change)
+            throws Exception {
+        return runQuickly(change.andThen(conf -> conf.setTopicLevelPoliciesEnabled(false)));
     }
 
     private TxnID sendToBoth(RunningBroker broker, String tenant) throws Exception {
@@ -273,9 +340,22 @@ class UnservedTopicIT {
                 .update(transaction, TxnStatus.OPEN, commit ? TxnStatus.COMMITTING : TxnStatus.ABORTING);
     }
 
-    private void awaitRepetitions(RunningBroker broker, TxnID transaction) throws Exception {
-        Coordinators.of(broker.broker()).shortenPatience(0, Duration.ofMillis(400));
-        Pause.until(() -> hasEnded(broker, transaction) || broker.loaded(other).getNumberOfEntries() > 3);
+    /** Until {@code given-up-end} has been due twice, or has done what it must not do. */
+    private void awaitGuard(RunningBroker broker, TxnID transaction) throws Exception {
+        try (LogLines lines = new LogLines()) {
+            Coordinators.of(broker.broker()).shortenPatience(0, Duration.ofMillis(400));
+            Pause.until(() -> count(lines, "Waiting for a namespace") > 1
+                    || hasEnded(broker, transaction)
+                    || broker.loaded(other).getNumberOfEntries() > 3);
+        }
+    }
+
+    private static long count(LogLines lines, String phrase) {
+        return lines.all().stream().filter(line -> line.startsWith(phrase)).count();
+    }
+
+    private static void withoutCheck(ServiceConfiguration conf) {
+        conf.getProperties().setProperty("ackRecoveryHangingEnabled", "false");
     }
 
     private static boolean hasEnded(RunningBroker broker, TxnID transaction) {
@@ -287,6 +367,15 @@ class UnservedTopicIT {
         Transaction later = broker.client().begin();
         broker.client().produce(unserved, later, 1, 1);
         TransactionClient.commit(later);
+    }
+
+    /** A query of Pulsar's admin API gives the namespace an owner, which would load the topic for an end and delete it. */
+    private void acquire(RunningBroker broker, TxnID transaction) throws Exception {
+        Transactions queries = broker.broker().getAdminClient().transactions();
+        Pause.until(() -> queries.getTransactionInBufferStatsAsync(transaction, unserved)
+                        .handle((stats, notLoaded) -> notLoaded != null)
+                        .get()
+                && isAcquired(broker));
     }
 
     private boolean isAcquired(RunningBroker broker) throws Exception {
@@ -313,12 +402,31 @@ class UnservedTopicIT {
         place(broker, ELSEWHERE);
         NamespaceService namespaces = broker.broker().getNamespaceService();
         await(namespaces.unloadNamespaceBundle(namespaces.getBundle(TopicName.get(unserved))));
-        assertThat(broker.broker()
-                        .getPulsarResources()
-                        .getTopicResources()
-                        .persistentTopicExists(TopicName.get(unserved)))
-                .succeedsWithin(Pause.TIMEOUT)
-                .isEqualTo(true);
+        assertThat(exists(broker)).isTrue();
+    }
+
+    private boolean exists(RunningBroker broker) throws Exception {
+        return broker.broker()
+                .getPulsarResources()
+                .getTopicResources()
+                .persistentTopicExists(TopicName.get(unserved))
+                .get();
+    }
+
+    /** Pulsar deletes the schema first, and the topic once it can reach the namespace's snapshot topic. */
+    private void assertIsWhole(RunningBroker broker) throws Exception {
+        assertThat(List.of(hasSchema(broker), exists(broker)))
+                .as("the schema and the topic exist")
+                .containsOnly(true);
+        assertThat(delivered(broker, unserved)).containsExactly(0);
+    }
+
+    private boolean hasSchema(RunningBroker broker) throws Exception {
+        return broker.broker()
+                        .getSchemaRegistryService()
+                        .getSchema(TopicName.get(unserved).getSchemaName())
+                        .get()
+                != null;
     }
 
     private static CompletableFuture<Void> end(RunningBroker broker, TxnID transaction, boolean commit) {

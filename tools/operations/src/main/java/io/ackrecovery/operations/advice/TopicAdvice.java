@@ -71,10 +71,11 @@ public record TopicAdvice(String topic, boolean hasPartitions) {
      * @param owner the broker that has the topic's bundle; empty if none has
      */
     public static Step forRefusedLookup(String owner) {
-        return Step.of((owner.isEmpty()
-                        ? "If the error is \"Namespace missing local cluster\", add this Pulsar cluster to the namespace"
-                                + " with pulsar-admin namespaces set-clusters."
-                        : "If the error is \"Can't find owner\" for minutes, an unload may hang: restart broker "
+        return Step.of("If the error is \"Namespace missing local cluster\", add this Pulsar cluster to the namespace"
+                + " with pulsar-admin namespaces set-clusters."
+                + (owner.isEmpty()
+                        ? ""
+                        : " If the error is \"Can't find owner\" for minutes, an unload may hang: restart broker "
                                 + owner + ".")
                 + " Commits and aborts in this topic can wait until then.");
     }

@@ -110,13 +110,17 @@ public record Participants(PulsarService broker, PulsarCalls calls, UnloadedLogs
     /** A query would make a broker acquire a namespace that has left: see {@link Namespaces}. */
     private CompletableFuture<Participant> askIfServed(TxnID transaction, Participant listed, boolean ask) {
         String topic = listed.topic();
-        return calls.make(() -> Namespaces.hasLeft(broker, topic)).thenCompose(hasLeft -> {
-            if (hasLeft) {
-                return CompletableFuture.completedFuture(
-                        new Participant(topic, listed.subscription(), Namespaces.HAS_LEFT, false));
-            }
-            return ask ? ask(transaction, topic, listed.subscription()) : CompletableFuture.completedFuture(listed);
-        });
+        return calls.make(() -> Namespaces.hasLeft(broker, topic))
+                .thenCompose(hasLeft -> {
+                    if (hasLeft) {
+                        return CompletableFuture.completedFuture(
+                                new Participant(topic, listed.subscription(), Namespaces.HAS_LEFT, false));
+                    }
+                    return ask
+                            ? ask(transaction, topic, listed.subscription())
+                            : CompletableFuture.completedFuture(listed);
+                })
+                .exceptionally(unknown -> listed);
     }
 
     private CompletableFuture<Participant> ask(TxnID transaction, String topic, @Nullable String subscription) {
@@ -145,8 +149,16 @@ public record Participants(PulsarService broker, PulsarCalls calls, UnloadedLogs
                 });
     }
 
-    /** Sends the coordinator's request, which loads the topic. */
+    /** Sends the coordinator's request, which loads the topic. Fails if Pulsar could then delete it: see {@link Namespaces}. */
     public CompletableFuture<Void> end(TxnID transaction, Participant participant, Decision decision) {
+        return calls.make(() -> Namespaces.hasLeft(broker, participant.topic()))
+                .thenCompose(hasLeft -> hasLeft
+                        ? CompletableFuture.failedFuture(new IllegalStateException("the topic " + Namespaces.HAS_LEFT
+                                + "; first add this Pulsar cluster with pulsar-admin namespaces set-clusters"))
+                        : send(transaction, participant, decision));
+    }
+
+    private CompletableFuture<Void> send(TxnID transaction, Participant participant, Decision decision) {
         TransactionBufferClient client = broker.getTransactionBufferClient();
         String topic = participant.topic();
         String subscription = participant.subscription();
