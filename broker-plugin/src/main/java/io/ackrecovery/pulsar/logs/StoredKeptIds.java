@@ -20,7 +20,10 @@ public record StoredKeptIds(MetadataStore store, long coordinator) {
         return new StoredKeptIds(broker.getLocalMetadataStore(), coordinator);
     }
 
-    /** Sees every write that has completed, also one of another broker through another server of the store. */
+    /**
+     * Sees every write that has completed, also one of another broker through another server of the store. Not so on
+     * Pulsar 4.2, whose {@code DualMetadataStore} ignores the sync: a server that lags can answer with an earlier value.
+     */
     public CompletableFuture<KeptIds> read() {
         return store.sync(path()).thenCompose(current -> store.get(path())).thenApply(this::parse);
     }

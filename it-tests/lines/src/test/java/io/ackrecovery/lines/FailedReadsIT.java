@@ -193,7 +193,7 @@ class FailedReadsIT {
     void theLoadOfACoordinator() throws Exception {
         Coordinators coordinators = Coordinators.of(broker.broker());
         List<String> failed = failEachRead(run -> {
-            long id = 100 + run;
+            long id = 100L + run;
             coordinators.load(id);
             TxnID open = coordinators.begin(id);
             coordinators.unload(id);
@@ -204,7 +204,7 @@ class FailedReadsIT {
         });
 
         assertThat(failed).contains("/ack-recovery/forgotten").anyMatch(path -> path.contains("/decisions"));
-        assertThat(below(failed, "kept-open")).as("the sync and the read").hasSize(2);
+        assertThat(below(failed, "kept-open")).as("the sync and the read").hasSize(syncs() + 1);
         assertThat(below(failed, "used-ledgers"))
                 .as("at the load and at the first append")
                 .hasSizeGreaterThanOrEqualTo(2);
@@ -215,7 +215,7 @@ class FailedReadsIT {
         Coordinators coordinators = Coordinators.of(broker.broker());
         long decided = 5;
         List<String> failed = failEachRead(KEPT_OPEN, run -> {
-            long id = 100 + run;
+            long id = 100L + run;
             store.put("/ack-recovery/decisions/" + id + "-" + decided, "ABORT".getBytes(UTF_8), Optional.empty())
                     .get();
             return () -> {
@@ -226,7 +226,7 @@ class FailedReadsIT {
 
         assertThat(failed)
                 .as("the sync, the read, and the read before the write")
-                .hasSizeGreaterThanOrEqualTo(3);
+                .hasSizeGreaterThanOrEqualTo(syncs() + 2);
         for (String path : failed) {
             assertThat(store.get(path).get()).as(path).isPresent();
         }
@@ -310,9 +310,15 @@ class FailedReadsIT {
         }));
     }
 
-    private static void assertReadsOfALeftover(List<String> failed) {
+    private static void assertReadsOfALeftover(List<String> failed) throws Exception {
         assertThat(below(failed, "decisions")).isNotEmpty();
-        assertThat(below(failed, "kept-open")).as("the sync and the read").hasSizeGreaterThanOrEqualTo(2);
+        assertThat(below(failed, "kept-open")).as("the sync and the read").hasSizeGreaterThanOrEqualTo(syncs() + 1);
+    }
+
+    /** The wrapper of the store in Pulsar 4.2 passes no sync on to ZooKeeper. */
+    private static int syncs() throws NoSuchMethodException {
+        Class<?> local = broker.broker().getLocalMetadataStore().getClass();
+        return local.getMethod("sync", String.class).isDefault() ? 0 : 1;
     }
 
     private static List<String> below(List<String> paths, String root) {
