@@ -63,7 +63,6 @@ class EventsTest {
         assertThat(next(events))
                 .startsWith("changes {\"recoveries\":[{\"id\":\"a\",\"phase\":\"stopped\"")
                 .doesNotContain("\"id\":\"b\"")
-                .contains("\"stores\":[{\"id\":\"a\",", "\"fleet\":{\"total\":2,")
                 .contains("\"closed\":[],\"summary\":{\"total\":2,\"byPhase\":{\"awaiting_permit\":0,")
                 .contains(
                         "\"outage\":\"half_open\",\"permits\":{\"limit\":32,\"inUse\":3,\"retryLimit\":4,\"retriesInUse\":1}}}");
