@@ -62,8 +62,9 @@ record LogClaims(PulsarService broker, BrokerSupervision recovery) {
     private CompletableFuture<List<SubscriptionName>> existing(List<SubscriptionName> names) {
         List<CompletableFuture<Optional<SubscriptionName>>> lookups = names.stream()
                 .map(name -> broker.getLocalMetadataStore()
-                        .exists(name.cursorPath())
-                        .thenApply(exists -> Optional.of(name).filter(any -> exists)))
+                        // Unlike exists, a get shares its request with other reads.
+                        .get(name.cursorPath())
+                        .thenApply(cursor -> cursor.map(found -> name)))
                 .toList();
         return CompletableFuture.allOf(lookups.toArray(CompletableFuture<?>[]::new))
                 .thenApply(all -> lookups.stream()
