@@ -98,8 +98,9 @@ class EmptyBookiesIT {
             Transaction sender = cases.send(TOPIC, Duration.ofHours(1));
             TxnID own = sender.getTxnID();
             cases.failOver(sender, 0, lost.getLeastSigBits() - own.getLeastSigBits());
+            // The topic forgets its low-water mark, which would refuse the message.
+            broker.unload(TOPIC);
             broker.client().produce(TOPIC, sender, 0, 1);
-            broker.client().end(own, false);
             coordinators.unload(0);
             coordinators.loadEventually(0);
             try (LogLines lines = LogLines.withBroker()) {
