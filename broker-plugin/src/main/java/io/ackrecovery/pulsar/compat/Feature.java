@@ -13,6 +13,7 @@ public enum Feature {
     DISPATCHER_DIAGNOSIS("diagnosis of dispatchers", PENDING_ACK_RECOVERY),
     COORDINATOR_RECOVERY("recovery of coordinators", null),
     COORDINATOR_METRICS("metrics of batched coordinator writes", COORDINATOR_RECOVERY),
+    METADATA_SYNC("syncing with ZooKeeper before a read of kept ids", COORDINATOR_RECOVERY),
     GIVEN_UP_END("guard given-up-end", COORDINATOR_RECOVERY),
     BUFFER_RECOVERY("recovery of transaction buffers", null),
     STORING_WHILE_STOPPED("storing messages while a recovery has stopped", BUFFER_RECOVERY),

@@ -10,6 +10,7 @@ import static io.ackrecovery.pulsar.compat.Feature.GATHERING;
 import static io.ackrecovery.pulsar.compat.Feature.GIVEN_UP_END;
 import static io.ackrecovery.pulsar.compat.Feature.KEEPING_ACKS;
 import static io.ackrecovery.pulsar.compat.Feature.LASTING_SINGLE_READS;
+import static io.ackrecovery.pulsar.compat.Feature.METADATA_SYNC;
 import static io.ackrecovery.pulsar.compat.Feature.PENDING_ACK_METRICS;
 import static io.ackrecovery.pulsar.compat.Feature.PENDING_ACK_RECOVERY;
 import static io.ackrecovery.pulsar.compat.Feature.SHARED_SNAPSHOT_READS;
@@ -34,6 +35,7 @@ import org.apache.pulsar.broker.service.Dispatcher;
 import org.apache.pulsar.client.admin.PulsarAdminBuilder;
 import org.apache.pulsar.client.admin.internal.http.AsyncHttpConnector;
 import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.metadata.api.extended.MetadataStoreExtended;
 import org.apache.pulsar.transaction.coordinator.impl.TxnLogBufferedWriter;
 import org.apache.pulsar.transaction.coordinator.impl.TxnLogBufferedWriterMetricsStats;
 
@@ -80,6 +82,8 @@ enum Member {
     BROKER(COORDINATOR_RECOVERY, Owner.COORDINATORS, "pulsarService", PulsarService.class),
     /** {@code TransactionReader} looks for its name on the stack. */
     END_ATTEMPT(GIVEN_UP_END, Owner.COORDINATORS, "endTxnInTransactionBuffer(TxnID, int)", CompletableFuture.class),
+    SOURCE_STORE(METADATA_SYNC, Owner.DUAL_STORE, "sourceStore", MetadataStoreExtended.class),
+    TARGET_STORE(METADATA_SYNC, Owner.DUAL_STORE, "targetStore", MetadataStoreExtended.class),
     COORDINATOR_WRITER_METRICS(
             COORDINATOR_METRICS,
             Owner.COORDINATOR_PROVIDER,
@@ -129,6 +133,7 @@ enum Member {
     private static final class Owner {
         static final String BROKER = "org.apache.pulsar.broker.PulsarService";
         static final String ADMIN = "org.apache.pulsar.client.admin.internal.PulsarAdminImpl";
+        static final String DUAL_STORE = "org.apache.pulsar.metadata.impl.DualMetadataStore";
         static final String MANAGED_LEDGER = "org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl";
         static final String LEDGER_CONFIG = "org.apache.bookkeeper.mledger.ManagedLedgerConfig";
         static final String TRANSACTION = "org.apache.pulsar.broker.transaction.";
@@ -184,14 +189,14 @@ enum Member {
 
     /**
      * Only some releases let plain messages wait for a recovery. Pulsar 5 has a table of snapshots for each thread,
-     * and batch reads.
+     * and batch reads. Pulsar 4.0 cannot migrate its metadata store.
      */
     boolean isNeeded(ClassLoader pulsar) {
         return switch (this) {
             case SNAPSHOT_TABLE -> !hasClass(pulsar, Owner.PROCESSOR_SINCE_5);
             case SNAPSHOT_THREADS, SNAPSHOT_TABLE_OF_THREAD, READ_LATEST_SNAPSHOT ->
                 hasClass(pulsar, Owner.PROCESSOR_SINCE_5);
-            case STORE_WAITING_MESSAGE -> hasClass(pulsar, owner);
+            case STORE_WAITING_MESSAGE, SOURCE_STORE, TARGET_STORE -> hasClass(pulsar, owner);
             case BATCH_READS -> hasMethod(pulsar, Owner.LEDGER_CONFIG, "isBatchReadEnabled");
             default -> true;
         };

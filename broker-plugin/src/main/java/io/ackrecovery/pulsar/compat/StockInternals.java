@@ -31,6 +31,7 @@ import org.apache.pulsar.client.admin.internal.PulsarAdminImpl;
 import org.apache.pulsar.client.admin.internal.http.AsyncHttpConnector;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.naming.TopicName;
+import org.apache.pulsar.metadata.api.MetadataStore;
 import org.apache.pulsar.transaction.coordinator.impl.DisabledTxnLogBufferedWriterMetricsStats;
 import org.apache.pulsar.transaction.coordinator.impl.TxnLogBufferedWriter;
 import org.apache.pulsar.transaction.coordinator.impl.TxnLogBufferedWriterMetricsStats;
@@ -241,6 +242,17 @@ public final class StockInternals {
             }
         }
         return true;
+    }
+
+    /**
+     * The wrapper of Pulsar 4.2 ignores a sync, so this passes it. Not once a migration has begun, after which ZooKeeper
+     * may be gone.
+     */
+    public static CompletableFuture<Void> sync(MetadataStore store, String path) {
+        boolean wrapsSource = has(Member.SOURCE_STORE, store)
+                && PULSAR.supports(Feature.METADATA_SYNC)
+                && readNullable(Member.TARGET_STORE, store) == null;
+        return (wrapsSource ? (MetadataStore) read(Member.SOURCE_STORE, store) : store).sync(path);
     }
 
     private static boolean has(Member member, Object owner) {

@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.logs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ackrecovery.log.internal.writes.ConditionalWrites;
+import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.store.internal.KeptIds;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,12 +21,11 @@ public record StoredKeptIds(MetadataStore store, long coordinator) {
         return new StoredKeptIds(broker.getLocalMetadataStore(), coordinator);
     }
 
-    /**
-     * Sees every write that has completed, also one of another broker through another server of the store. Not so on
-     * Pulsar 4.2, whose {@code DualMetadataStore} ignores the sync: a server that lags can answer with an earlier value.
-     */
+    /** Sees every write that has completed, also one of another broker through another server of the store. */
     public CompletableFuture<KeptIds> read() {
-        return store.sync(path()).thenCompose(current -> store.get(path())).thenApply(this::parse);
+        return StockInternals.sync(store, path())
+                .thenCompose(current -> store.get(path()))
+                .thenApply(this::parse);
     }
 
     /** Fails if another broker changes them at the same time. Can be repeated. */

@@ -204,7 +204,7 @@ class FailedReadsIT {
         });
 
         assertThat(failed).contains("/ack-recovery/forgotten").anyMatch(path -> path.contains("/decisions"));
-        assertThat(below(failed, "kept-open")).as("the sync and the read").hasSize(syncs() + 1);
+        assertThat(below(failed, "kept-open")).as("the sync and the read").hasSize(2);
         assertThat(below(failed, "used-ledgers"))
                 .as("at the load and at the first append")
                 .hasSizeGreaterThanOrEqualTo(2);
@@ -226,7 +226,7 @@ class FailedReadsIT {
 
         assertThat(failed)
                 .as("the sync, the read, and the read before the write")
-                .hasSizeGreaterThanOrEqualTo(syncs() + 2);
+                .hasSizeGreaterThanOrEqualTo(3);
         for (String path : failed) {
             assertThat(store.get(path).get()).as(path).isPresent();
         }
@@ -310,15 +310,9 @@ class FailedReadsIT {
         }));
     }
 
-    private static void assertReadsOfALeftover(List<String> failed) throws Exception {
+    private static void assertReadsOfALeftover(List<String> failed) {
         assertThat(below(failed, "decisions")).isNotEmpty();
-        assertThat(below(failed, "kept-open")).as("the sync and the read").hasSizeGreaterThanOrEqualTo(syncs() + 1);
-    }
-
-    /** The wrapper of the store in Pulsar 4.2 passes no sync on to ZooKeeper. */
-    private static int syncs() throws NoSuchMethodException {
-        Class<?> local = broker.broker().getLocalMetadataStore().getClass();
-        return local.getMethod("sync", String.class).isDefault() ? 0 : 1;
+        assertThat(below(failed, "kept-open")).as("the sync and the read").hasSizeGreaterThanOrEqualTo(2);
     }
 
     private static List<String> below(List<String> paths, String root) {
