@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.logs;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.operations.advice.Advice;
+import io.ackrecovery.operations.advice.Caution;
 import io.ackrecovery.store.internal.CleanUp;
 import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.supervisor.status.Gap;
@@ -85,7 +86,8 @@ public record TransactionDoubts(
                 gap,
                 List.of(),
                 0,
-                Stream.concat(Stream.of(UNCOUNTED), notes(id).stream()).toList());
+                Stream.concat(Stream.of(UNCOUNTED), notes(id).stream()).toList(),
+                cautions(id));
     }
 
     private List<String> notes(String id) {
@@ -99,12 +101,18 @@ public record TransactionDoubts(
                 .toList();
     }
 
+    private List<LossPreview.Caution> cautions(String id) {
+        return Caution.of(new Caution.Skip(LogKind.of(id), mayHeal.test(id), cleanUp)).stream()
+                .map(caution -> new LossPreview.Caution(caution.line(), caution.lasts()))
+                .toList();
+    }
+
     public LossPreview preview(String id, Gap gap, List<TxnId> inDoubt) {
         List<Affected> affected = inDoubt.stream()
                 .limit(LossPreview.MOST_TRANSACTIONS)
                 .map(transaction -> new Affected(transaction.toString(), Effect.IN_DOUBT, List.of(), 0))
                 .toList();
-        return new LossPreview(gap, affected, inDoubt.size(), notes(id));
+        return new LossPreview(gap, affected, inDoubt.size(), notes(id), cautions(id));
     }
 
     @Override

@@ -65,6 +65,12 @@ class TransactionDoubtsTest {
                 .noneMatch(note -> note.contains("could not be counted"))
                 .startsWith(
                         Advice.beforeSkip(LogKind.of(log), true, CleanUp.KEEPS).toArray(String[]::new));
+        assertThat(preview.cautions())
+                .containsExactlyElementsOf(preview.notes().stream()
+                        .filter(note -> note.matches("(Lasting c|C)aution: .*"))
+                        .map(note -> new LossPreview.Caution(note, note.startsWith("Lasting")))
+                        .toList())
+                .isNotEmpty();
     }
 
     private static LossPreview preview(String log, Behavior<BrokerLog.Command> phase) {

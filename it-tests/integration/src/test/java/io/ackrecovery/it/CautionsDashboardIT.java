@@ -17,10 +17,12 @@ import io.ackrecovery.log.LogKind;
 import io.ackrecovery.operations.advice.Caution;
 import io.ackrecovery.operations.hanging.Fact;
 import io.ackrecovery.operations.hanging.Ruling;
+import io.ackrecovery.operations.text.EndCommands;
 import io.ackrecovery.store.record.TxnId;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -74,8 +76,9 @@ class CautionsDashboardIT {
         List<String> facts = List.of(names.split(" ", -1));
         Ruling ruling = Ruling.of(
                 facts.stream().map(name -> Fact.named(name).orElseThrow()).collect(Collectors.toSet()));
-        List<?> transactions = Stream.of(new TxnId(0, 900), new TxnId(0, 901))
-                .map(id -> Map.of(
+        // Only the second has the fields that a broker of 1.7.0 lacks.
+        List<Map<String, Object>> transactions = Stream.of(new TxnId(0, 900), new TxnId(0, 901))
+                .<Map<String, Object>>map(id -> new HashMap<>(Map.of(
                         "transaction",
                         id.toString(),
                         "kind",
@@ -87,8 +90,10 @@ class CautionsDashboardIT {
                         "participants",
                         List.of(),
                         "commands",
-                        ruling.commands(id, List.of(NAMESPACE + "orders"), false)))
+                        ruling.commands(id, List.of(NAMESPACE + "orders"), false))))
                 .toList();
+        EndCommands parts = ruling.commandParts(new TxnId(0, 901), List.of(NAMESPACE + "orders"), false);
+        transactions.get(1).put("commandParts", Map.of("decisions", parts.decisions(), "previews", parts.previews()));
         open();
         browser.script("""
                 const real = fetch;
@@ -102,6 +107,10 @@ class CautionsDashboardIT {
         assertThat(cautions(shown.substring(0, shown.indexOf("pulsar-admin ack-recovery end-"))))
                 .isEqualTo(cautions);
         assertEachStepHasOneTransaction("#hanging");
+        for (TxnId id : List.of(new TxnId(0, 900), new TxnId(0, 901))) {
+            EndCommands ends = ruling.commandParts(id, parts.topics(), false);
+            assertThat(shown.lines()).containsAll(ends.previews()).containsAll(ends.commands());
+        }
     }
 
     @ParameterizedTest
@@ -179,7 +188,7 @@ class CautionsDashboardIT {
     @ValueSource(
             strings = {
                 "[]",
-                "[{cause: 'coordinator_full', summary: '1 is full.', details: ['Cause: its limit.'], steps: []}]"
+                "[{cause: 'coordinator_full', summary: '1 is full.', details: ['Cause: its limit.', 'More: docs/diagnose.md'], steps: []}]"
             })
     void aLastingCautionOfThePulsarClusterIsAlwaysInView(String findings) throws Exception {
         open();

@@ -105,7 +105,7 @@ public final class GapPreviews implements LossPreviews {
                 .toList();
         int count =
                 survey.acknowledgementsLost().size() + survey.mayStayPending().size();
-        return new LossPreview(LogReplay.describe(gap), affected, count, notes);
+        return new LossPreview(LogReplay.describe(gap), affected, count, notes, cautions(mayHeal));
     }
 
     private LossPreview unread(LogGap gap, boolean mayHeal, Throwable failure) {
@@ -114,20 +114,24 @@ public final class GapPreviews implements LossPreviews {
                 + (failure instanceof TimeoutException
                         ? "timed out after " + PreviewSettings.KEY_TIMEOUT
                         : Causes.text(failure)));
-        return new LossPreview(LogReplay.describe(gap), List.of(), 0, notes);
+        return new LossPreview(LogReplay.describe(gap), List.of(), 0, notes, cautions(mayHeal));
     }
 
     private List<String> notes(LogGap gap, boolean mayHeal) {
         List<String> notes = new ArrayList<>(List.of(EFFECT_ON_MESSAGES));
-        if (mayHeal) {
-            notes.add("Caution: " + ONLY_IF_GONE + ". " + MAY_RETURN);
-        }
+        cautions(mayHeal).forEach(caution -> notes.add(caution.note()));
         notes.addAll(List.of(LossPreview.UNKNOWN_TRANSACTIONS, EFFECT_ON_OPEN_TRANSACTIONS));
         if (gap.entries() == LogGap.UNKNOWN) {
             notes.add("The number of lost entries is unknown: the ledger was never closed.");
         }
         notes.add(skipEffect);
         return notes;
+    }
+
+    private static List<LossPreview.Caution> cautions(boolean mayHeal) {
+        return mayHeal
+                ? List.of(new LossPreview.Caution("Caution: " + ONLY_IF_GONE + ". " + MAY_RETURN, false))
+                : List.of();
     }
 
     private static Affected pending(OpenTransaction transaction) {

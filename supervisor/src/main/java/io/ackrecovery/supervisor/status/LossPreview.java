@@ -9,8 +9,10 @@ import java.util.List;
  * @param transactions the transactions that may be affected, unordered, at most {@link #MOST_TRANSACTIONS}
  * @param transactionCount the number of transactions that the preview has found
  * @param notes limitations of this preview, one sentence each
+ * @param cautions the notes that say what to do or avoid
  */
-public record LossPreview(Gap gap, List<Affected> transactions, int transactionCount, List<String> notes) {
+public record LossPreview(
+        Gap gap, List<Affected> transactions, int transactionCount, List<String> notes, List<Caution> cautions) {
     public static final int MOST_TRANSACTIONS = 100;
     public static final int MOST_POSITIONS = 20;
 
@@ -43,8 +45,21 @@ public record LossPreview(Gap gap, List<Affected> transactions, int transactionC
         }
     }
 
+    /**
+     * Marks one of the notes.
+     *
+     * @param lasts whether it still holds after the skip
+     */
+    public record Caution(String note, boolean lasts) {}
+
     public LossPreview {
         transactions = List.copyOf(transactions);
         notes = List.copyOf(notes);
+        cautions = List.copyOf(cautions);
+    }
+
+    /** A preview without cautions. */
+    public LossPreview(Gap gap, List<Affected> transactions, int transactionCount, List<String> notes) {
+        this(gap, transactions, transactionCount, notes, List.of());
     }
 }

@@ -164,7 +164,7 @@ final class BrokerApi {
             body = JSON.createObjectNode();
         }
         if (response.getStatusCode() / 100 == 2) {
-            return body;
+            return Release17.completed(body);
         }
         // As when a broker interceptor rejects the request.
         String ofPulsar = body.path("reason").asText(response.getStatusText());

@@ -4,29 +4,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.apache.pulsar.client.admin.PulsarAdminException;
 
-/** Recognizes the cautions among a broker's texts by their labels. Their words come only from the broker. */
+/** Prints cautions where no step has them. Their words come only from the broker. */
 final class Cautions {
 
     /** For a broker that has not said which cautions hold after a step, such as one without the tools for hanging transactions. */
     static final String NOT_KNOWN =
             "This broker does not say what to avoid now. Start no client with transactions before you have read docs/hanging.md.";
 
-    private static final String PLAIN = "Caution: ";
-    private static final String LASTING = "Lasting caution: ";
-    private static final Pattern BEFORE_LABEL = Pattern.compile(" (?=" + PLAIN + "|" + LASTING + ")");
-
     private Cautions() {}
-
-    /** The texts that the result of a step must repeat. */
-    static List<String> lasting(JsonNode texts) {
-        return Output.elements(texts).stream()
-                .map(JsonNode::asText)
-                .filter(text -> text.startsWith(LASTING))
-                .toList();
-    }
 
     /** What holds while this recovery has transactions in doubt, and after their end. */
     private static List<String> ofDoubts(BrokerApi api, JsonNode recovery) throws Exception {
@@ -53,15 +40,10 @@ final class Cautions {
     }
 
     /** Ends a list of transactions, which can have pushed their explanation off the screen. */
-    static void remind(Output out, List<String> explanation) {
+    static void remind(Output out, List<Paragraph> explanation) {
         out.note("");
-        if (explanation.stream().anyMatch(text -> text.startsWith(PLAIN) || text.startsWith(LASTING))) {
+        if (explanation.stream().anyMatch(Paragraph::isCaution)) {
             out.note("  Before you end any of these transactions, read the cautions above them.");
         }
-    }
-
-    /** Begins a paragraph at each caution. */
-    static List<String> paragraphs(String text) {
-        return List.of(BEFORE_LABEL.split(text, -1));
     }
 }

@@ -14,19 +14,6 @@ import java.util.stream.Stream;
 /** Prints a diagnosis. Findings with the same cause and steps are one block, which says once what they have in common. */
 record DiagnosisText(Output out) {
 
-    private static final String CAUSE = "Cause: ";
-    private static final String MORE = "More: docs/";
-
-    /** Brokers send this in place of a command that must not run twice. */
-    private static final String REFERENCE = "The steps above for the same cause also apply here.";
-
-    private record Step(String text, List<String> commands) {}
-
-    /** The first detail of each finding. */
-    static String cause(JsonNode finding) {
-        return finding.at("/details/0").asText().replaceFirst("^" + CAUSE, "");
-    }
-
     void print(JsonNode diagnosis, boolean isOfTopic) {
         out.note(diagnosis.path("topic").asText("Pulsar cluster") + " at "
                 + diagnosis.path("checkedAt").asText());
@@ -54,13 +41,13 @@ record DiagnosisText(Output out) {
                 steps(block).forEach(step -> printStep(step, Collections.frequency(all, step) > 1, numbered));
             }
             block.stream()
-                    .flatMap(DiagnosisText::details)
-                    .filter(line -> line.startsWith(MORE))
+                    .flatMap(
+                            finding -> Stream.ofNullable(finding.path("section").textValue()))
                     .distinct()
-                    .forEach(link -> out.wrap("  ", link));
+                    .forEach(section -> out.wrap("  ", "More: " + section));
         }
         if (!blocks.isEmpty()) {
-            Cautions.lasting(diagnosis.path("checked")).forEach(out::paragraph);
+            Output.texts(diagnosis.path("cautions")).forEach(out::paragraph);
         }
     }
 
@@ -71,20 +58,18 @@ record DiagnosisText(Output out) {
 
     /** Each transaction has its own paragraph after the explanation, so that no block of commands ends several. */
     private void printEachTransaction(List<JsonNode> block) {
-        List<String> shared = shared(block);
+        List<Paragraph> shared = shared(block);
         out.note("");
         block.stream().map(each -> each.path("summary").asText()).distinct().forEach(out::note);
         out.note("  For each of the " + block.size() + " transactions below:");
-        shared.stream().filter(line -> !line.startsWith(MORE)).forEach(line -> out.wrap("  ", line));
-        steps(block).stream()
-                .filter(step -> step.commands().isEmpty())
-                .forEach(step -> out.step(step.text(), List.of()));
+        shared.forEach(this::print);
+        steps(block).stream().filter(step -> step.commands().isEmpty()).forEach(step -> step.print(out));
         for (JsonNode finding : block) {
             out.note("");
             printOwnDetails(finding, shared);
             elements(finding.path("steps")).stream()
                     .filter(step -> step.hasNonNull("command"))
-                    .forEach(out::step);
+                    .forEach(step -> Step.of(step).print(out));
         }
         Cautions.remind(out, shared);
     }
@@ -92,30 +77,35 @@ record DiagnosisText(Output out) {
     private static List<List<JsonNode>> blocks(JsonNode findings) {
         return List.copyOf(elements(findings).stream()
                 .collect(Collectors.groupingBy(
-                        finding -> List.of(finding.path("scope"), finding.path("cause"), finding.findValues("text")),
+                        finding -> List.of(finding.path("scope"), finding.path("cause"), stepTexts(finding)),
                         LinkedHashMap::new,
                         Collectors.toList()))
                 .values());
     }
 
-    private static Stream<String> details(JsonNode finding) {
-        return elements(finding.path("details")).stream().map(JsonNode::asText);
-    }
-
-    private static List<String> shared(List<JsonNode> block) {
-        return details(block.get(0))
-                .filter(line -> block.stream().allMatch(other -> details(other).anyMatch(line::equals)))
+    private static List<List<String>> stepTexts(JsonNode finding) {
+        return elements(finding.path("steps")).stream()
+                .map(step -> Step.of(step).paragraphs())
                 .toList();
     }
 
-    private void printOwnDetails(JsonNode finding, List<String> shared) {
-        details(finding)
-                .filter(line -> !shared.contains(line) && !line.startsWith(MORE))
-                .forEach(line -> out.wrap("  ", line));
+    private static List<Paragraph> shared(List<JsonNode> block) {
+        return Paragraph.of(block.get(0)).stream()
+                .filter(each ->
+                        block.stream().allMatch(other -> Paragraph.of(other).contains(each)))
+                .toList();
+    }
+
+    private void printOwnDetails(JsonNode finding, List<Paragraph> shared) {
+        Paragraph.of(finding).stream().filter(each -> !shared.contains(each)).forEach(this::print);
+    }
+
+    private void print(Paragraph paragraph) {
+        out.wrap("  ", paragraph.text());
     }
 
     private void explain(List<JsonNode> block) {
-        List<String> shared = shared(block);
+        List<Paragraph> shared = shared(block);
         out.note("");
         String effect = "";
         for (JsonNode finding : block) {
@@ -125,21 +115,18 @@ record DiagnosisText(Output out) {
             }
             printOwnDetails(finding, shared);
         }
-        List<String> common =
-                shared.stream().filter(line -> !line.startsWith(MORE)).toList();
         if (block.size() > 1) {
             out.note("For each of these:");
         }
-        common.forEach(line -> out.wrap("  ", line));
+        shared.forEach(this::print);
     }
 
     private static List<Step> steps(List<JsonNode> block) {
         List<Step> steps = new ArrayList<>();
         for (JsonNode step : block.get(0).path("steps")) {
             String command = "/steps/" + steps.size() + "/command";
-            steps.add(new Step(
-                    step.path("text").asText(),
-                    block.stream()
+            steps.add(Step.of(step)
+                    .with(block.stream()
                             .map(finding -> finding.at(command).textValue())
                             .filter(Objects::nonNull)
                             .distinct()
@@ -152,11 +139,11 @@ record DiagnosisText(Output out) {
     private void printStep(Step step, boolean isShared, List<Step> numbered) {
         if (numbered.contains(step)) {
             out.note("  - Step [" + (numbered.indexOf(step) + 1) + "] above.");
-        } else if (isShared && !step.text().equals(REFERENCE)) {
+        } else if (isShared && !step.isReference()) {
             numbered.add(step);
-            out.step("[" + numbered.size() + "] " + step.text(), step.commands());
+            step.print(out, "[" + numbered.size() + "] ");
         } else {
-            out.step(step.text(), step.commands());
+            step.print(out);
         }
     }
 }

@@ -161,12 +161,11 @@ record EndHanging(
         List<String> ends = decision.map(List::of).orElseGet(() -> offered(ruling));
         for (String end : ends) {
             JsonNode refusal = ruling.path(end).path("refusal");
-            out.step(
-                    text.action(end) + " " + text.cost(end)
+            Step.of(text.action(end) + " " + text.cost(end)
                             + (refusal.isTextual()
                                     ? " The " + end + " would be refused: " + refusal.asText() + "."
-                                    : ""),
-                    List.of());
+                                    : ""))
+                    .print(out);
         }
         String next = ends.isEmpty()
                 ? NO_SAFE_END

@@ -1,8 +1,8 @@
 package io.ackrecovery.pulsaradmin;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ackrecovery.operations.text.EndCommands;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -84,7 +84,7 @@ record FindHanging(BrokerApi api, Output out) {
                 rulings.put(facts, ruling);
             }
             boolean giveUp = findings.stream()
-                    .anyMatch(finding -> finding.at("/commands/0").asText().contains(" --give-up"));
+                    .anyMatch(finding -> CommandParts.of(finding).giveUp());
             for (ObjectNode finding : findings) {
                 apply(ruling, giveUp, finding);
                 combined.put(finding.path("transaction").asText(), ruling);
@@ -93,18 +93,13 @@ record FindHanging(BrokerApi api, Output out) {
     }
 
     private static void apply(JsonNode ruling, boolean giveUp, ObjectNode finding) {
-        // The names in a command are encoded, so they contain no option.
-        String subject = finding.at("/commands/0").asText().replaceFirst(" --(commit|abort)( .*)?$", "");
-        // Without any of these options, omitting --yes would not give a preview.
-        boolean search = ruling.path("needsSearch").asBoolean()
-                || EndHanging.idMayBeReused(ruling)
-                || !(giveUp || subject.contains(" --topics "));
-        String flags = (giveUp ? " --give-up" : "")
-                + (search ? " --search" : "")
-                + (EndHanging.idMayBeReused(ruling) ? "" : " --yes");
-        List<String> ends = subject.isEmpty() ? List.of() : EndHanging.offered(ruling);
-        ArrayNode commands = finding.putArray("commands");
-        ends.forEach(end -> commands.add(subject + " --" + end + flags));
+        EndCommands own = CommandParts.of(finding);
+        boolean isOnlyPreview = EndHanging.idMayBeReused(ruling);
+        boolean search = ruling.path("needsSearch").asBoolean() || isOnlyPreview;
+        CommandParts.set(
+                finding,
+                new EndCommands(
+                        own.transaction(), EndHanging.offered(ruling), own.topics(), giveUp, search, !isOnlyPreview));
         Stream.of("decision", "outcome", "reason", "evidence", "unexamined")
                 .forEach(field -> finding.set(field, ruling.get(field)));
     }

@@ -4,14 +4,12 @@ import static io.ackrecovery.pulsaradmin.Output.elements;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ackrecovery.operations.text.EndCommands;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Prints hanging transactions. Those with the same cause and ruling share their explanation. Each then has its own
@@ -21,8 +19,6 @@ record HangingText(Output out) {
 
     /** With more, a transaction and its explanation would not fit on one screen. */
     private static final int MAX_PARTICIPANTS = 4;
-
-    private static final Pattern TOPICS = Pattern.compile("(?<= --topics )\\S+");
 
     private record Cause(String kind, JsonNode ruling) {}
 
@@ -69,7 +65,7 @@ record HangingText(Output out) {
         out.wrap("  ", "Cause: " + (count == 1 ? "It " : "Each ") + describe(cause.kind()));
         RulingText ruling = new RulingText(cause.ruling());
         ruling.printEvidence(out);
-        ruling.explanation().forEach(paragraph -> out.wrap("  ", paragraph));
+        ruling.explanation().forEach(paragraph -> out.wrap("  ", paragraph.text()));
         byTransaction.forEach((transaction, reports) -> printTransaction(transaction, reports, ruling));
         if (count > 1) {
             Cautions.remind(out, ruling.explanation());
@@ -98,29 +94,28 @@ record HangingText(Output out) {
         if (participants.size() > MAX_PARTICIPANTS) {
             out.wrap("    ", "And " + (participants.size() - MAX_PARTICIPANTS) + " more, which the preview lists.");
         }
-        all(reports, "commands").stream()
-                .map(JsonNode::asText)
-                .collect(Collectors.groupingBy(
-                        command -> command.contains(" --commit") ? EndHanging.COMMIT : EndHanging.ABORT,
-                        LinkedHashMap::new,
-                        Collectors.toList()))
-                .forEach((end, commands) -> out.step(ruling.action(end), List.of(merged(commands))));
+        List<EndCommands> ends =
+                reports.stream().map(each -> CommandParts.of(each.hanging())).toList();
+        ends.stream()
+                .flatMap(each -> each.decisions().stream())
+                .distinct()
+                .forEach(end -> Step.of(ruling.action(end), merged(ends, end)).print(out));
     }
 
-    /** Each broker names only its own topics. Their names are encoded, so they contain no space or comma. */
-    private static String merged(List<String> commands) {
-        String topics = commands.stream()
-                .flatMap(command -> TOPICS.matcher(command).results())
-                .flatMap(names -> Stream.of(names.group().split(",", -1)))
-                .distinct()
-                .sorted()
-                .collect(Collectors.joining(","));
-        return commands.stream()
-                .map(TOPICS::matcher)
-                .filter(Matcher::find)
+    /** Each broker names only its own topics. One that has none adds --search, which the others may not need. */
+    private static String merged(List<EndCommands> ofBrokers, String end) {
+        List<EndCommands> offering = ofBrokers.stream()
+                .filter(each -> each.decisions().contains(end))
+                .toList();
+        EndCommands first = offering.stream()
+                .filter(each -> !each.topics().isEmpty())
                 .findFirst()
-                .map(command -> command.replaceFirst(Matcher.quoteReplacement(topics)))
-                .orElse(commands.get(0));
+                .orElse(offering.get(0));
+        List<String> topics =
+                offering.stream().flatMap(each -> each.topics().stream()).toList();
+        return new EndCommands(
+                        first.transaction(), List.of(end), topics, first.giveUp(), first.search(), first.confirmed())
+                .command(end);
     }
 
     private static List<JsonNode> all(List<Found> found, String field) {

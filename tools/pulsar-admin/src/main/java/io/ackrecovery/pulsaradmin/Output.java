@@ -121,21 +121,6 @@ record Output(PrintStream out, boolean json, int width) {
         println("Retried: " + retried);
     }
 
-    /** A step of advice, with its command if it has one. */
-    void step(JsonNode step) {
-        step(
-                step.path("text").asText(),
-                Stream.ofNullable(step.path("command").textValue()).toList());
-    }
-
-    /** The text has the cost of the commands, so nothing comes between them. */
-    void step(String text, List<String> commands) {
-        List<String> paragraphs = Cautions.paragraphs(text);
-        wrap("  - ", paragraphs.get(0));
-        paragraphs.stream().skip(1).forEach(caution -> wrap("    ", caution));
-        commands.forEach(command -> line("      " + command));
-    }
-
     void wrap(String lead, String text) {
         Wrapping.lines(lead, lead.isEmpty() ? 0 : 4, escaped(text), width).forEach(this::line);
     }
@@ -167,6 +152,10 @@ record Output(PrintStream out, boolean json, int width) {
 
     static List<JsonNode> elements(JsonNode array) {
         return StreamSupport.stream(array.spliterator(), false).toList();
+    }
+
+    static List<String> texts(JsonNode array) {
+        return elements(array).stream().map(JsonNode::asText).toList();
     }
 
     /** Is only printed as text. */

@@ -2,7 +2,6 @@ package io.ackrecovery.pulsaradmin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -81,7 +80,7 @@ record Repair(BrokerApi api, Output out) {
         printList("The repair will not be complete:", report.path("unrepaired"));
         if (!report.path("next").isEmpty()) {
             out.paragraph("Left to you:");
-            report.path("next").forEach(out::step);
+            report.path("next").forEach(step -> Step.of(step).print(out));
         }
         printList("Before the repair:", report.path("problems"));
         out.paragraph("Nothing was changed."
@@ -92,8 +91,8 @@ record Repair(BrokerApi api, Output out) {
 
     private void printResult(ObjectNode report) throws Exception {
         boolean isComplete = report.path("state").asText().equals("repaired");
-        ArrayNode left = report.arrayNode();
-        report.path("next").forEach(left::add);
+        List<Step> left = new ArrayList<>();
+        report.path("next").forEach(step -> left.add(Step.of(step)));
         addHanging(report, left);
         // The findings of an incomplete repair would only repeat its problems.
         if (isComplete || out.json()) {
@@ -112,7 +111,7 @@ record Repair(BrokerApi api, Output out) {
         }
         if (!left.isEmpty()) {
             out.paragraph("Left to you, before you start the clients:");
-            left.forEach(out::step);
+            left.forEach(step -> step.print(out));
         }
         new Candidates(out).print(report.path("candidates"));
         out.note("");
@@ -203,43 +202,38 @@ record Repair(BrokerApi api, Output out) {
         return AckRecoveryCommands.refusal(lines.toArray(String[]::new));
     }
 
-    private void addHanging(ObjectNode report, ArrayNode left) throws Exception {
+    private void addHanging(ObjectNode report, List<Step> left) throws Exception {
         boolean hasFailed =
                 !add(report, "hanging", to -> new FindHanging(api, to).run()).isEmpty();
         boolean hangs = StreamSupport.stream(report.path("hanging").spliterator(), false)
                 .anyMatch(broker -> broker.path("count").asInt() > 0);
         if (hangs || hasFailed) {
             String text = hangs ? "End the hanging transactions." : "It is not known whether transactions hang.";
-            left.addObject().put("text", text + " This command lists them.").put("command", TOOL + "find-hanging");
+            left.add(Step.of(text + " This command lists them.", TOOL + "find-hanging"));
         }
     }
 
     /** Takes only the summaries, because the steps of a diagnosis would start or repair the same bookies again. */
-    private void addDiagnosis(ObjectNode report, ArrayNode left) throws Exception {
+    private void addDiagnosis(ObjectNode report, List<Step> left) throws Exception {
         List<String> errors = add(report, "diagnosis", to -> new Diagnose(api, to).run(Map.of()));
         List<String> others = new ArrayList<>();
         for (JsonNode finding : report.at("/diagnosis/findings")) {
             String cause = finding.path("cause").asText();
-            String summary = DiagnosisText.cause(finding);
+            String summary = finding.path("reason").asText();
             if (cause.equals("bookies_down")) {
-                left.addObject()
-                        .put(
-                                "text",
-                                summary
-                                        + " Leave the lost ones down, and start any other: docs/repair.md#4-decide-and-go-on.");
+                left.add(Step.of(summary
+                        + " Leave the lost ones down, and start any other: docs/repair.md#4-decide-and-go-on."));
             } else if (cause.equals("bookies_emptied")) {
                 String warning =
                         " An emptied bookie can cut open ledgers. Run diagnose now, and restart none before that.";
-                left.insertObject(0).put("text", summary + warning);
+                left.add(0, Step.of(summary + warning));
             } else if (!cause.equals("transaction_hanging")) {
                 others.add(summary);
             }
         }
         others.addAll(errors);
         if (!others.isEmpty()) {
-            left.addObject()
-                    .put("text", "Diagnose what remains. " + String.join(" ", others))
-                    .put("command", TOOL + "diagnose");
+            left.add(Step.of("Diagnose what remains. " + String.join(" ", others), TOOL + "diagnose"));
         }
     }
 

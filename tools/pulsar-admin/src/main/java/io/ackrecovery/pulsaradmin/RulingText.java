@@ -1,5 +1,7 @@
 package io.ackrecovery.pulsaradmin;
 
+import static io.ackrecovery.pulsaradmin.Output.texts;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.function.Predicate;
@@ -11,9 +13,6 @@ import java.util.stream.Stream;
  * @param ruling if {@code find-hanging} has got none, the finding of one broker. That has only an explanation and actions
  */
 record RulingText(JsonNode ruling) {
-
-    /** Ends each effect of a ruling. */
-    private static final String MORE = " More: ";
 
     /**
      * The first line of a finding.
@@ -31,10 +30,9 @@ record RulingText(JsonNode ruling) {
                 : "Acknowledgements of " + first(pending) + " stay pending in " + transactions + ".";
     }
 
-    /** A coordinator also lists participants in which the transaction has ended. Only their state shows that. */
+    /** A coordinator also lists participants in which the transaction has ended. */
     private static boolean isHolding(JsonNode participant) {
-        String state = participant.path("state").asText();
-        return state.startsWith("holds") && !state.startsWith("holds back nothing");
+        return participant.path("holds").asBoolean();
     }
 
     private static List<String> names(List<JsonNode> participants, Predicate<JsonNode> filter) {
@@ -59,17 +57,15 @@ record RulingText(JsonNode ruling) {
     }
 
     /** The paragraphs to read before the printed commands. */
-    List<String> explanation() {
+    List<Paragraph> explanation() {
         if (hasAdvice()) {
-            return texts(ruling.at("/advice/explanation"));
+            return Paragraph.of(ruling.get("advice"));
         }
-        List<String> ends = EndHanging.offered(ruling);
-        return Stream.of(
-                        Stream.ofNullable(ruling.path("unexamined").textValue()).toList(),
-                        texts(ruling.path("warnings")),
-                        List.of(ends.isEmpty() ? EndHanging.NO_SAFE_END : "An end cannot be undone."))
-                .flatMap(List::stream)
-                .filter(paragraph -> !paragraph.isEmpty())
+        String last = EndHanging.offered(ruling).isEmpty() ? EndHanging.NO_SAFE_END : "An end cannot be undone.";
+        return Stream.concat(
+                        texts(ruling.path("warnings")).stream()
+                                .map(warning -> new Paragraph(Paragraph.CAUTION, warning)),
+                        Stream.of(new Paragraph(Paragraph.NOTE, last)))
                 .toList();
     }
 
@@ -84,7 +80,7 @@ record RulingText(JsonNode ruling) {
 
     /** The cautions that still hold after this end. */
     List<String> lasting(String end) {
-        return Cautions.lasting(advice(end).path("cautions"));
+        return texts(advice(end).path("lastingCautions"));
     }
 
     /** When this end is right. */
@@ -102,8 +98,7 @@ record RulingText(JsonNode ruling) {
     }
 
     void printLink(Output out) {
-        String[] effect = ruling.at("/commit/effect").asText().split(MORE, 2);
-        out.wrap("  ", "More: " + (effect.length > 1 ? effect[1] : "docs/hanging.md#find-and-end-them"));
+        out.wrap("  ", "More: " + ruling.at("/advice/section").asText("docs/hanging.md#find-and-end-them"));
     }
 
     private boolean hasAdvice() {
@@ -112,9 +107,5 @@ record RulingText(JsonNode ruling) {
 
     private JsonNode advice(String end) {
         return ruling.path("advice").path(end);
-    }
-
-    private static List<String> texts(JsonNode array) {
-        return Output.elements(array).stream().map(JsonNode::asText).toList();
     }
 }

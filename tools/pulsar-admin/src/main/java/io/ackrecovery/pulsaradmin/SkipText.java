@@ -30,7 +30,10 @@ record SkipText(Output out, JsonNode recovery, JsonNode preview) {
             // The printed commands have --yes, and after the skip there is no preview.
             printTransactions();
         }
-        List<String> lasting = Cautions.lasting(preview.path("notes"));
+        List<String> lasting = Paragraph.of(preview).stream()
+                .filter(Paragraph::lasts)
+                .map(Paragraph::text)
+                .toList();
         lasting.forEach(caution -> out.wrap("  ", caution));
         if (isCoordinator() && lasting.isEmpty()) {
             out.wrap("  ", Cautions.NOT_KNOWN);

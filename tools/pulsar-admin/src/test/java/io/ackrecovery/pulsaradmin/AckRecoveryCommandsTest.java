@@ -260,13 +260,14 @@ class AckRecoveryCommandsTest {
     void findHangingCombinesTheFactsOfAllBrokersAndSaysWhatIsNotExamined() throws Exception {
         String report = """
                 {"checkedAt": "now", "count": 1, "transactions": [
-                 {"transaction": "(0,1)", "facts": ["%s"], "commands": ["end --topics t --abort --yes"]}]}
+                 {"transaction": "(0,1)", "facts": ["%s"], "participants": [{"topic": "t"}],
+                  "commands": ["end --topics t --abort --yes"]}]}
                 """;
         scriptHanging("a", "acks_open");
         broker.on("GET brokers/a/hanging/now", 200, report.replace("%s", "acks_open"))
                 .on("GET brokers/b/hanging/now", 200, report.replace("%s", "commit_marker"));
         assertThat(run("find-hanging", Map.of()))
-                .contains("end --topics t --commit --search --yes")
+                .contains("'(0,1)' --topics t --commit --search --yes")
                 .doesNotContain("--abort");
 
         broker.on("GET brokers/a/hanging/now", 200, "{\"checkedAt\": \"now\"}");
@@ -286,7 +287,7 @@ class AckRecoveryCommandsTest {
                 .on("GET brokers/b/hanging/now", 200, "{\"checkedAt\": \"now\"}")
                 .on("GET ruling?facts=acks_open%2Ccommit_marker%2Ckept_open", 400, "{\"error\": \"unknown fact\"}");
 
-        assertThat(run("find-hanging", Map.of())).contains("end --commit --search --yes");
+        assertThat(run("find-hanging", Map.of())).contains("'(0,1)' --commit --search --yes");
     }
 
     @Test
@@ -528,7 +529,7 @@ class AckRecoveryCommandsTest {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
 
         assertThatThrownBy(() -> run("find-hanging", Map.of(), out)).hasMessageContaining("were not combined");
-        assertThat(out.toString()).containsSubsequence("Caution: Stop the clients.", "end --abort --yes");
+        assertThat(out.toString()).containsSubsequence("Caution: Stop the clients.", "'(0,1)' --abort --search --yes");
     }
 
     @Test
@@ -619,11 +620,11 @@ class AckRecoveryCommandsTest {
         String quiet = "{\"checkedAt\": \"now\", \"count\": 0}";
         broker.on("GET brokers", 200, TWO_BROKERS)
                 .on("POST brokers/a/repairs?bookies=b1&namespace=&confirmed=true", 200, """
-                        {"state": "repaired", "logs": 3, "steps": ["Load 1 topic again."], "next": [{"text": "Copy."}]}
+                        {"state": "repaired", "logs": 3, "steps": ["Load 1 topic again."], "next": [{"text": "Copy.", "command": null}]}
                         """)
                 .on("GET brokers/a/hanging/now", 200, quiet)
                 .on("GET diagnosis/cluster", 200, """
-                        {"findings": [{"cause": "bookies_down", "details": ["Cause: 1 is down."], "steps": [{"text": "Start them."}]},
+                        {"findings": [{"cause": "bookies_down", "details": ["Cause: 1 is down."], "steps": [{"text": "Start them.", "command": null}]},
                                       {"cause": "bookies_emptied", "details": ["Cause: 1 is empty."]},
                                       {"cause": "recovery_stopped", "details": ["Cause: 1 has stopped."]}],
                          "incomplete": ["Not examined: cursors."]}
@@ -648,11 +649,11 @@ class AckRecoveryCommandsTest {
     @Test
     void aDiagnosisPrintsASharedStepOnceAndKeepsItsPlace() throws Exception {
         broker.on("GET diagnosis/cluster", 200, """
-                {"findings": [{"steps": [%1$s]}, {"steps": [{"text": "Stop it."}, %1$s, {"text": "Copy."}]},
+                {"findings": [{"steps": [%1$s]}, {"steps": [{"text": "Stop it.", "command": null}, %1$s, {"text": "Copy.", "command": null}]},
                               {"steps": [%2$s]}, {"steps": [%2$s]}]}
                 """.formatted(
                         "{\"text\": \"Preview.\", \"command\": \"repair b1\"}",
-                        "{\"text\": \"The steps above for the same cause also apply here.\"}"));
+                        "{\"text\": \"The steps above for the same cause also apply here.\", \"command\": null}"));
 
         assertThat(run("diagnose", Map.of()))
                 .containsOnlyOnce("repair b1")

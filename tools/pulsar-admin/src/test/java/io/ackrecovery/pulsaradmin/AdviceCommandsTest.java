@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.operations.advice.Advice;
+import io.ackrecovery.operations.advice.Caution;
 import io.ackrecovery.operations.advice.FailureAdvice;
 import io.ackrecovery.operations.advice.Problem;
 import io.ackrecovery.store.internal.CleanUp;
@@ -11,6 +12,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pulsar.admin.cli.extensions.ParameterDescriptor;
 import org.apache.pulsar.admin.cli.extensions.ParameterType;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,11 +36,16 @@ class AdviceCommandsTest {
                 for (Advice.Step step : steps) {
                     List<String> words = step.command() == null ? List.of() : parse(step.command());
                     if (words.contains("skip")) {
-                        assertThat(step.warnings())
+                        assertThat(Stream.concat(
+                                                step.warnings().stream(),
+                                                step.cautions().stream().map(Caution::line))
+                                        .toList())
                                 .isEqualTo(
                                         words.contains("--snapshot")
                                                 ? Advice.beforeSkipOfSnapshot()
                                                 : Advice.beforeSkip(kind, isRetrying, CleanUp.UNKNOWN));
+                        assertThat(step.skipped()).isEqualTo(log);
+                        assertThat(step.preview() + " --yes").isEqualTo(step.command());
                         assertThat(step.text()).contains(step.warnings()).endsWith("Omit --yes for a preview.");
                     }
                 }

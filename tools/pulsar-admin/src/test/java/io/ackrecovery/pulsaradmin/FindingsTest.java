@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.pulsar.admin.cli.extensions.CommandExecutionContext;
 import org.apache.pulsar.client.admin.PulsarAdmin;
 import org.apache.pulsar.client.admin.PulsarAdminException;
@@ -38,7 +39,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The whole output of the commands for transactions and skips, with the real rule and advice behind a scripted broker. */
+/**
+ * The whole output of the commands for transactions and skips, with the real rule and advice behind a scripted broker. Each
+ * command must print the same for a broker of 1.7.0.
+ */
 class FindingsTest {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -52,6 +56,12 @@ class FindingsTest {
     @AutoClose
     private static PulsarAdmin admin;
 
+    @AutoClose
+    private static ScriptedBroker released;
+
+    @AutoClose
+    private static PulsarAdmin adminOfReleased;
+
     private record Context(PulsarAdmin getPulsarAdmin, Properties getConfiguration)
             implements CommandExecutionContext {}
 
@@ -59,6 +69,8 @@ class FindingsTest {
     static void start() throws IOException {
         broker = new ScriptedBroker().joined();
         admin = PulsarAdmin.builder().serviceHttpUrl(broker.url()).build();
+        released = new ScriptedBroker().joined();
+        adminOfReleased = PulsarAdmin.builder().serviceHttpUrl(released.url()).build();
     }
 
     @BeforeEach
@@ -106,8 +118,10 @@ class FindingsTest {
     void aTransactionOnTwoBrokersHasOnePairOfCommands() throws Exception {
         script(1, "unknown_to_coordinator", FOREIGN);
         JsonNode report = report(1, "unknown_to_coordinator", FOREIGN);
-        broker.on("GET brokers", 200, "{\"brokers\":[\"broker-1\",\"broker-2\"]}")
-                .on("GET brokers/broker-2/hanging/now", 200, report.toString().replace("orders", "refunds"));
+        answer("GET brokers", Map.of("brokers", List.of("broker-1", "broker-2")));
+        answer(
+                "GET brokers/broker-2/hanging/now",
+                JSON.readTree(report.toString().replace("orders", "refunds")));
 
         assertThat(run("find-hanging", Map.of()).lines().filter(line -> line.endsWith(" --yes")))
                 .hasSize(2)
@@ -158,7 +172,8 @@ class FindingsTest {
                     .addObject()
                     .put("topic", TOPIC)
                     .put("subscription", "billing-" + i)
-                    .put("state", "holds back the acknowledged messages of 1 entry");
+                    .put("state", "holds back the acknowledged messages of 1 entry")
+                    .put("holds", true);
         }
         answer("GET brokers/broker-1/hanging/now", report);
         String found = run("find-hanging", Map.of());
@@ -212,6 +227,7 @@ class FindingsTest {
                                 ? "persistent://pulsar/system/transaction_coordinator_assign-partition-0"
                                 : TOPIC)
                 .put("subscription", log == LogKind.PENDING_ACKS ? "billing" : null);
+        List<String> notes = Advice.beforeSkip(log, mayReturn, CleanUp.UNKNOWN);
         answer("GET recoveries?scope=cluster&phase=stopped", Map.of("recoveries", List.of(recovery)));
         answer(
                 "GET recoveries/log/preview",
@@ -225,7 +241,9 @@ class FindingsTest {
                         "gap",
                         Map.of("where", "ledger 52 from entry 0", "entries", 4),
                         "notes",
-                        Advice.beforeSkip(log, mayReturn, CleanUp.UNKNOWN)));
+                        notes,
+                        "paragraphs",
+                        paragraphs(notes)));
         answer("POST recoveries/log/skip", Map.of());
         return kind;
     }
@@ -265,7 +283,7 @@ class FindingsTest {
         List<?> transactions = IntStream.range(0, count)
                 .mapToObj(index -> {
                     TxnId id = new TxnId(0, 900L + index);
-                    return Map.of(
+                    ObjectNode hanging = JSON.valueToTree(Map.of(
                             "transaction",
                             id.toString(),
                             "kind",
@@ -275,9 +293,9 @@ class FindingsTest {
                             "facts",
                             facts,
                             "participants",
-                            participants(names, index),
-                            "commands",
-                            ruling.commands(id, List.of(TOPIC), false));
+                            participants(names, index)));
+                    CommandParts.set(hanging, ruling.commandParts(id, List.of(TOPIC), false));
+                    return hanging;
                 })
                 .toList();
         return JSON.valueToTree(Map.of("checkedAt", "now", "count", count, "transactions", transactions));
@@ -302,7 +320,7 @@ class FindingsTest {
         }
     }
 
-    private static List<Map<String, String>> participants(String facts, int index) {
+    private static List<Map<String, Object>> participants(String facts, int index) {
         return List.of(
                 facts.contains("acks_")
                         ? Map.of(
@@ -311,8 +329,16 @@ class FindingsTest {
                                 "subscription",
                                 "billing",
                                 "state",
-                                "holds back the acknowledged messages of 1 entry")
-                        : Map.of("topic", TOPIC, "state", "holds back all messages from 52:" + index + " to 52:99"));
+                                "holds back the acknowledged messages of 1 entry",
+                                "holds",
+                                true)
+                        : Map.of(
+                                "topic",
+                                TOPIC,
+                                "state",
+                                "holds back all messages from 52:" + index + " to 52:99",
+                                "holds",
+                                true));
     }
 
     private static ObjectNode view(Ruling ruling) {
@@ -326,11 +352,19 @@ class FindingsTest {
         EndAdvice advice = EndAdvice.of(ruling);
         ObjectNode words = view.putObject("advice")
                 .putPOJO("explanation", advice.explanation())
+                .putPOJO("paragraphs", paragraphs(advice.explanation()))
+                .put("section", advice.section())
                 .putPOJO("notes", advice.notes());
         for (Decision decision : Decision.values()) {
             words.putObject(decision.toString())
                     .put("action", advice.action(decision))
                     .put("effect", advice.effect(decision))
+                    .putPOJO(
+                            "lastingCautions",
+                            advice.cautions(List.of(decision)).stream()
+                                    .filter(Caution::lasts)
+                                    .map(Caution::line)
+                                    .toList())
                     .putPOJO(
                             "cautions",
                             advice.cautions(List.of(decision)).stream()
@@ -344,6 +378,39 @@ class FindingsTest {
                     .put("withheld", !ruling.offers(decision));
         }
         return view;
+    }
+
+    private static List<Paragraph> paragraphs(List<String> texts) {
+        Map<String, String> kinds = Stream.of(Caution.values())
+                .collect(Collectors.toMap(
+                        Caution::line, each -> each.lasts() ? Paragraph.LASTING_CAUTION : Paragraph.CAUTION));
+        return texts.stream()
+                .map(text -> new Paragraph(kinds.getOrDefault(text, Paragraph.NOTE), text))
+                .toList();
+    }
+
+    @Test
+    void fieldsDecideAndNotTheWords() throws Exception {
+        scriptLoss(LogKind.COORDINATOR, false);
+        broker.on("GET recoveries/log/preview", 200, """
+                {"preview": "p", "paragraphs": [{"kind": "lasting_caution", "text": "Stay away."},
+                                                {"kind": "note", "text": "Lasting caution: is a name."}]}
+                """);
+        script(1, "unknown_to_coordinator", FOREIGN);
+        ObjectNode hanging =
+                (ObjectNode) report(1, "unknown_to_coordinator", FOREIGN).at("/transactions/0");
+        hanging.putArray("commands").add("finish it");
+        ((ObjectNode) hanging.at("/participants/0")).put("state", "blocks everything");
+        broker.on(
+                "GET brokers/broker-1/hanging/now",
+                200,
+                "{\"checkedAt\": \"now\", \"count\": 1, \"transactions\": [" + hanging + "]}");
+
+        assertThat(run(admin, "skip", Map.of("--yes", true)))
+                .contains("Stay away.")
+                .doesNotContain("is a name");
+        assertThat(run(admin, "find-hanging", Map.of()))
+                .contains("Consumers of shop/live/orders are blocked", "--topics " + TOPIC + " --commit");
     }
 
     @Test
@@ -363,13 +430,21 @@ class FindingsTest {
     }
 
     private static void answer(String request, Object body) {
-        broker.on(request, 200, JSON.valueToTree(body).toString());
+        JsonNode answer = JSON.valueToTree(body);
+        broker.on(request, 200, answer.toString());
+        released.on(request, 200, Printed.asOfRelease17(answer).toString());
     }
 
     private static String run(String name, Map<String, Object> options) throws Exception {
+        String output = run(admin, name, options);
+        assertThat(run(adminOfReleased, name, options)).as("from 1.7.0").isEqualTo(output);
+        return output;
+    }
+
+    private static String run(PulsarAdmin client, String name, Map<String, Object> options) throws Exception {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         try {
-            run(name, options, text);
+            run(client, name, options, text);
         } catch (PulsarAdminException failed) {
             // The result of a conflict is printed, and then reported as a failure.
             assertThat(failed).hasMessageContaining("committed only in part");
@@ -377,8 +452,9 @@ class FindingsTest {
         return text.toString(UTF_8);
     }
 
-    private static void run(String name, Map<String, Object> options, ByteArrayOutputStream text) throws Exception {
-        Context context = new Context(admin, new Properties());
+    private static void run(PulsarAdmin client, String name, Map<String, Object> options, ByteArrayOutputStream text)
+            throws Exception {
+        Context context = new Context(client, new Properties());
         new AckRecoveryCommands(new Output(new PrintStream(text, true, UTF_8), false, Printed.COLUMNS))
                 .commands(context).stream()
                         .filter(command -> command.name().equals(name))

@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.operations.diagnose;
 import static io.ackrecovery.pulsar.operations.diagnose.Draft.count;
 import static io.ackrecovery.pulsar.operations.diagnose.RecoveryGroup.MAX_EXAMPLES;
 
+import io.ackrecovery.admin.Paragraph;
 import io.ackrecovery.admin.brokers.Gathered;
 import io.ackrecovery.admin.hanging.HangingReport.NotKnown;
 import io.ackrecovery.log.LogKind;
@@ -296,7 +297,10 @@ record ClusterFindings(ClusterFacts seen) {
     }
 
     private Draft withCautions(Draft hanging) {
-        transactions().flatMap(broker -> broker.cautions().stream()).distinct().forEach(hanging::detail);
+        transactions()
+                .flatMap(broker -> broker.cautions().stream())
+                .distinct()
+                .forEach(caution -> hanging.detail(Paragraph.caution(caution, true)));
         return hanging;
     }
 

@@ -1,10 +1,12 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
+import io.ackrecovery.admin.Paragraph;
 import io.ackrecovery.admin.TermNames;
 import io.ackrecovery.admin.diagnose.Diagnosis;
 import io.ackrecovery.operations.advice.Advice;
 import io.ackrecovery.operations.advice.BookieAdvice;
 import io.ackrecovery.operations.bookies.CopyFacts;
+import io.ackrecovery.pulsar.operations.advice.AdviceViews;
 import io.ackrecovery.store.internal.Plural;
 import io.ackrecovery.store.record.TxnId;
 import java.time.Duration;
@@ -18,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A finding while it is written: its effect on users, its cause, its steps and its link. Times are milliseconds since 1970. Not thread-safe. */
@@ -30,7 +33,7 @@ final class Draft {
     final Set<String> suspects = new HashSet<>();
     private final String summary;
     private final Set<String> topics = new LinkedHashSet<>();
-    private final List<String> details = new ArrayList<>();
+    private final List<Paragraph> details = new ArrayList<>();
     private final Set<Diagnosis.Step> steps = new LinkedHashSet<>();
     private final Set<Diagnosis.Step> inherited = new HashSet<>();
     private String effect;
@@ -103,7 +106,11 @@ final class Draft {
     }
 
     Draft detail(String sentence) {
-        details.add(sentence);
+        return detail(Paragraph.note(sentence));
+    }
+
+    Draft detail(Paragraph paragraph) {
+        details.add(paragraph);
         return this;
     }
 
@@ -137,12 +144,8 @@ final class Draft {
     }
 
     Draft step(Advice.Step step) {
-        steps.add(shown(step));
+        steps.add(AdviceViews.step(step));
         return this;
-    }
-
-    private static Diagnosis.Step shown(Advice.Step step) {
-        return new Diagnosis.Step(step.text(), step.command());
     }
 
     Draft steps(Advice advice) {
@@ -153,7 +156,7 @@ final class Draft {
     /** Appends the finding that causes this one, with its steps. */
     Draft because(Draft deeper) {
         suspects.addAll(deeper.suspects);
-        details.add(deeper.summary);
+        detail(deeper.summary);
         details.addAll(deeper.details);
         steps.addAll(deeper.steps);
         inherited.addAll(deeper.steps);
@@ -201,30 +204,7 @@ final class Draft {
      * @param repair replaces {@link BookieAdvice#REPAIR}. It is a preview, so each finding may repeat it
      */
     Diagnosis.Finding finish(String asked, long now, Set<Diagnosis.Step> printed, Advice.Step repair) {
-        List<String> lines = new ArrayList<>(List.of("Cause: " + summary));
-        String prefix = asked + "-partition-";
-        List<String> partitions = topics.stream()
-                .filter(topic -> inCluster == null && topic.startsWith(prefix))
-                .map(topic -> topic.substring(prefix.length()))
-                .toList();
-        if (!partitions.isEmpty()) {
-            lines.add((partitions.size() == 1 ? "In partition " : "In partitions ") + list(partitions) + ".");
-        }
-        lines.addAll(details);
-        if (unacknowledged != null) {
-            lines.add("Its consumers have not acknowledged " + count(unacknowledged, "message.", "messages."));
-        }
-        String extent = (since == null ? "" : "Since " + time(since) + ", for " + span(now - since) + ". ")
-                + (entries == null
-                        ? ""
-                        : "Waiting: up to " + count(entries, "message or batch", "messages or batches") + ".");
-        if (!extent.isEmpty()) {
-            lines.add(extent.strip());
-        }
-        if (inCluster == null || endsByItself != null) {
-            lines.add(end);
-        }
-        lines.add(Advice.more(section));
+        List<Paragraph> paragraphs = paragraphs(asked, now);
         int count = inCluster == null ? topics.size() : inCluster;
         return new Diagnosis.Finding(
                 TermNames.of(cause),
@@ -232,16 +212,50 @@ final class Draft {
                 subscription,
                 transaction,
                 NUMBER.matcher(effect).replaceAll(count == 1 ? "$1" : "$2").replace("{}", affected(asked)),
-                lines,
+                Stream.concat(paragraphs.stream().map(Paragraph::text), Stream.of(Advice.more(section)))
+                        .toList(),
                 since == null ? null : time(since),
                 entries,
                 endsByItself,
                 endsAt == null ? null : time(endsAt),
                 newSteps(printed).stream()
-                        .map(step -> step.equals(shown(BookieAdvice.REPAIR)) ? shown(repair) : step)
+                        .map(step ->
+                                step.equals(AdviceViews.step(BookieAdvice.REPAIR)) ? AdviceViews.step(repair) : step)
                         .toList(),
                 inCluster == null ? "topic" : "cluster",
-                count);
+                count,
+                summary,
+                paragraphs,
+                section);
+    }
+
+    private List<Paragraph> paragraphs(String asked, long now) {
+        List<Paragraph> lines = new ArrayList<>(List.of(Paragraph.note("Cause: " + summary)));
+        String prefix = asked + "-partition-";
+        List<String> partitions = topics.stream()
+                .filter(topic -> inCluster == null && topic.startsWith(prefix))
+                .map(topic -> topic.substring(prefix.length()))
+                .toList();
+        if (!partitions.isEmpty()) {
+            lines.add(Paragraph.note(
+                    (partitions.size() == 1 ? "In partition " : "In partitions ") + list(partitions) + "."));
+        }
+        lines.addAll(details);
+        if (unacknowledged != null) {
+            lines.add(Paragraph.note(
+                    "Its consumers have not acknowledged " + count(unacknowledged, "message.", "messages.")));
+        }
+        String extent = (since == null ? "" : "Since " + time(since) + ", for " + span(now - since) + ". ")
+                + (entries == null
+                        ? ""
+                        : "Waiting: up to " + count(entries, "message or batch", "messages or batches") + ".");
+        if (!extent.isEmpty()) {
+            lines.add(Paragraph.note(extent.strip()));
+        }
+        if (inCluster == null || endsByItself != null) {
+            lines.add(Paragraph.note(end));
+        }
+        return List.copyOf(lines);
     }
 
     private String affected(String asked) {
@@ -261,7 +275,7 @@ final class Draft {
     private List<Diagnosis.Step> newSteps(Set<Diagnosis.Step> printed) {
         List<Diagnosis.Step> own = new ArrayList<>(steps);
         if (own.removeIf(step -> printed.contains(step) && (step.command() != null || inherited.contains(step)))) {
-            own.add(new Diagnosis.Step("The steps above for the same cause also apply here.", null));
+            own.add(AdviceViews.REFERENCE);
         }
         printed.addAll(steps);
         return List.copyOf(own);

@@ -7,6 +7,7 @@ import io.ackrecovery.operations.advice.TopicAdvice;
 import io.ackrecovery.operations.hanging.Fact;
 import io.ackrecovery.operations.hanging.Ruling;
 import io.ackrecovery.pulsar.logs.Namespaces;
+import io.ackrecovery.pulsar.operations.advice.AdviceViews;
 import io.ackrecovery.pulsar.operations.diagnose.Observations.Transaction;
 import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.Hold;
 import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionLookup;
@@ -231,7 +232,7 @@ record TransactionFindings(Observations seen, long now) {
         }
         draft.detail("Decision: " + ruling.outcome() + ". Evidence: " + ruling.reason() + ".");
         EndAdvice advice = EndAdvice.of(ruling);
-        advice.explanation().forEach(draft::detail);
+        AdviceViews.explanation(advice).forEach(draft::detail);
         List<String> topics = Stream.concat(
                         transaction.holds().stream().map(Hold::topic),
                         listed.stream().filter(each -> !each.deleted()).map(Participant::topic))

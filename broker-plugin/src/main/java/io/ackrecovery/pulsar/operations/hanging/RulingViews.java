@@ -6,6 +6,7 @@ import io.ackrecovery.operations.advice.Advice;
 import io.ackrecovery.operations.advice.Caution;
 import io.ackrecovery.operations.advice.EndAdvice;
 import io.ackrecovery.operations.hanging.Ruling;
+import io.ackrecovery.pulsar.operations.advice.AdviceViews;
 import io.ackrecovery.store.internal.Decision;
 import java.util.List;
 
@@ -32,7 +33,8 @@ final class RulingViews {
                         advice.notes(),
                         view(advice, Decision.COMMIT),
                         view(advice, Decision.ABORT),
-                        advice.section()));
+                        advice.section(),
+                        AdviceViews.explanation(advice)));
     }
 
     private static RulingView.End view(Ruling ruling, Decision decision) {
@@ -46,9 +48,11 @@ final class RulingViews {
     }
 
     private static AdvisedRuling.End view(EndAdvice advice, Decision decision) {
+        List<Caution> cautions = advice.cautions(List.of(decision));
         return new AdvisedRuling.End(
                 advice.action(decision),
                 advice.effect(decision),
-                advice.cautions(List.of(decision)).stream().map(Caution::line).toList());
+                cautions.stream().map(Caution::line).toList(),
+                cautions.stream().filter(Caution::lasts).map(Caution::line).toList());
     }
 }

@@ -1,7 +1,6 @@
 package io.ackrecovery.pulsar.operations.repair;
 
 import io.ackrecovery.admin.TermNames;
-import io.ackrecovery.admin.diagnose.Diagnosis;
 import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import io.ackrecovery.log.internal.loss.RegisteredBookies;
@@ -9,6 +8,7 @@ import io.ackrecovery.operations.advice.Advice;
 import io.ackrecovery.operations.advice.RepairAdvice;
 import io.ackrecovery.operations.survey.FoundLog;
 import io.ackrecovery.pulsar.logs.CleanUps;
+import io.ackrecovery.pulsar.operations.advice.AdviceViews;
 import io.ackrecovery.pulsar.operations.diagnose.BookieFacts;
 import io.ackrecovery.pulsar.operations.hanging.access.PulsarCalls;
 import io.ackrecovery.pulsar.operations.hanging.access.UnloadedLogs;
@@ -137,9 +137,7 @@ final class Repair {
                         .stream().map(step -> step + ".").toList(),
                 unrepaired(),
                 problems,
-                next.stream()
-                        .map(step -> new Diagnosis.Step(step.text(), step.command()))
-                        .toList());
+                next.stream().map(AdviceViews::step).toList());
     }
 
     /** Those of the topics that a step names, and in a preview also of those with a choice. */

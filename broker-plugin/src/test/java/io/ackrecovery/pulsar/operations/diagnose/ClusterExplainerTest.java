@@ -123,7 +123,8 @@ class ClusterExplainerTest {
         assertThat(found.count()).isEqualTo(500);
         assertThat(found.topics()).hasSize(3);
         assertThat(found.details()).contains("And 497 more.").anyMatch(line -> line.contains("data: down:1 (down), "));
-        assertThat(Json.bytes(explain()).length).isLessThan(3500);
+        // Each sentence is there twice: in its released field, and as a paragraph.
+        assertThat(Json.bytes(explain()).length).isLessThan(2 * 3500);
     }
 
     @Test

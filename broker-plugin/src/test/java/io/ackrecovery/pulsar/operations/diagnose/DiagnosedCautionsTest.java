@@ -77,7 +77,8 @@ class DiagnosedCautionsTest {
                 List.of(facts.split(" ", -1)),
                 "",
                 "undecided",
-                List.of());
+                List.of(),
+                new HangingReport.CommandParts(List.of(), List.of(), false, false, false, List.of()));
         BrokerFacts.Transactions transactions = new BrokerFacts.Transactions(
                 2,
                 true,

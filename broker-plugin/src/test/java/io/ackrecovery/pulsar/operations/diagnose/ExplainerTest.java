@@ -20,6 +20,7 @@ import io.ackrecovery.operations.advice.Problem;
 import io.ackrecovery.operations.bookies.CopyFacts;
 import io.ackrecovery.operations.hanging.Fact;
 import io.ackrecovery.operations.hanging.Ruling;
+import io.ackrecovery.pulsar.operations.advice.AdviceViews;
 import io.ackrecovery.pulsar.operations.diagnose.RecoveryFacts.Failure;
 import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.Consumers;
 import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.Hold;
@@ -295,7 +296,7 @@ class ExplainerTest {
                             .map(step -> step.equals(BookieAdvice.REPAIR)
                                     ? BookieAdvice.toRepair(List.of("bk2:3181"))
                                     : step)
-                            .map(step -> new Diagnosis.Step(step.text(), step.command()))
+                            .map(AdviceViews::step)
                             .toList());
         }
     }

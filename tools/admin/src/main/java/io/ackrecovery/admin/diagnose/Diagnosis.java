@@ -1,5 +1,6 @@
 package io.ackrecovery.admin.diagnose;
 
+import io.ackrecovery.admin.Paragraph;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,7 @@ public record Diagnosis(
      * @param endsByItself null if that is not known
      * @param scope "topic" or "cluster"
      * @param count the number of partitions, logs, transactions, brokers or bookies that share the reason
+     * @param paragraphs the details without the link to the section of the manual
      */
     public record Finding(
             String cause,
@@ -39,12 +41,26 @@ public record Diagnosis(
             @Nullable String endsAt,
             List<Step> steps,
             String scope,
-            int count) {}
+            int count,
+            String reason,
+            List<Paragraph> paragraphs,
+            String section) {}
 
     /**
      * What an operator can do. The steps of a finding can be alternatives.
      *
      * @param text when to take the step, and its consequence
+     * @param paragraphs the text without its mention of the preview
+     * @param reference whether it only refers to the steps of an earlier finding
      */
-    public record Step(String text, @Nullable String command) {}
+    public record Step(
+            String text,
+            @Nullable String command,
+            List<Paragraph> paragraphs,
+            @Nullable String preview,
+            @Nullable Skipped skips,
+            boolean reference) {}
+
+    /** The recovery that a command skips data of. */
+    public record Skipped(String topic, @Nullable String subscription) {}
 }

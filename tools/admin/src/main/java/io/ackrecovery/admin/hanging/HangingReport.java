@@ -45,7 +45,17 @@ public record HangingReport(
             List<String> facts,
             String reason,
             String outcome,
-            List<String> warnings) {}
+            List<String> warnings,
+            CommandParts commandParts) {}
+
+    /** What the commands of a transaction are made of. The decisions and previews are in the order of the commands. */
+    public record CommandParts(
+            List<String> decisions,
+            List<String> topics,
+            boolean giveUp,
+            boolean search,
+            boolean confirmed,
+            List<String> previews) {}
 
     /** Old transactions about which their coordinator gave no answer. */
     public record NotKnown(long coordinator, int transactions, String reason) {}

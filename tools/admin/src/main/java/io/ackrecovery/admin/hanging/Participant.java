@@ -10,12 +10,21 @@ import org.jspecify.annotations.Nullable;
  * @param state for people: what it holds back, or why it does not end the transaction
  * @param deleted whether the topic no longer exists, or is not persistent
  * @param terminated whether the topic can store no marker
+ * @param holds whether the transaction is known to hold back its messages or acknowledgements
  */
 public record Participant(
-        String topic, @Nullable String subscription, String state, boolean deleted, boolean terminated) {
+        String topic, @Nullable String subscription, String state, boolean deleted, boolean terminated, boolean holds) {
+
+    public Participant(String topic, @Nullable String subscription, String state, boolean deleted, boolean terminated) {
+        this(topic, subscription, state, deleted, terminated, false);
+    }
 
     public Participant(String topic, @Nullable String subscription, String state, boolean deleted) {
         this(topic, subscription, state, deleted, false);
+    }
+
+    public Participant holding() {
+        return new Participant(topic, subscription, state, deleted, terminated, true);
     }
 
     /** Whether the transaction can end only without this participant. */

@@ -1,5 +1,6 @@
 package io.ackrecovery.admin.recoveries;
 
+import io.ackrecovery.admin.Paragraph;
 import io.ackrecovery.admin.TermNames;
 import io.ackrecovery.supervisor.status.LossPreview;
 import io.ackrecovery.supervisor.status.RecoveryStatus;
@@ -22,7 +23,8 @@ record PreviewView(
         RecoveryView.GapView gap,
         List<AffectedView> transactions,
         int transactionCount,
-        List<String> notes) {
+        List<String> notes,
+        List<Paragraph> paragraphs) {
     private static final int NAME_BYTES = 16;
 
     record AffectedView(String transaction, String effect, List<String> positions, int positionCount) {
@@ -43,13 +45,26 @@ record PreviewView(
                 RecoveryView.GapView.of(loss.gap()),
                 loss.transactions().stream().map(AffectedView::of).toList(),
                 loss.transactionCount(),
-                loss.notes());
+                loss.notes(),
+                Paragraph.of(
+                        loss.notes(),
+                        loss.cautions().stream()
+                                .map(caution -> Paragraph.caution(caution.note(), caution.lasts()))
+                                .toList()));
     }
 
     /** Without details: only the last failure is known. */
     static PreviewView of(RecoveryStatus status) {
         String note = "Details of the loss are not available; see the last failure.";
-        return new PreviewView(name(status), status.id(), status.lastCause(), null, List.of(), 0, List.of(note));
+        return new PreviewView(
+                name(status),
+                status.id(),
+                status.lastCause(),
+                null,
+                List.of(),
+                0,
+                List.of(note),
+                List.of(Paragraph.note(note)));
     }
 
     /** A hash of the last failure, so that the server needs no state and the preview expires with the next failure. */

@@ -31,6 +31,7 @@ class HangingApiTest {
     void describesEveryField() {
         Description.assertHasFieldsOf("HangingReport", HangingReport.class);
         Description.assertHasFieldsOf("HangingTransaction", HangingReport.Hanging.class);
+        Description.assertHasFieldsOf("CommandParts", HangingReport.CommandParts.class);
         Description.assertHasFieldsOf("NotKnownTransactions", HangingReport.NotKnown.class);
         Description.assertHasFieldsOf("Participant", Participant.class);
         Description.assertHasFieldsOf("EndPreview", EndPreview.class);

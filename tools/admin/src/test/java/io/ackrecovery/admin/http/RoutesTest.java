@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.admin.AdminContext;
 import io.ackrecovery.admin.BuildInfo;
 import io.ackrecovery.admin.Description;
+import io.ackrecovery.admin.Paragraph;
 import io.ackrecovery.admin.ScriptedRecoveries;
 import io.ackrecovery.admin.Settings;
 import io.ackrecovery.admin.SubscriptionNames;
@@ -85,6 +86,8 @@ class RoutesTest {
         Description.assertHasFieldsOf("ClusterDiagnosis", ClusterDiagnosis.class);
         Description.assertHasFieldsOf("Finding", Diagnosis.Finding.class);
         Description.assertHasFieldsOf("Step", Diagnosis.Step.class);
+        Description.assertHasFieldsOf("Skipped", Diagnosis.Skipped.class);
+        Description.assertHasFieldsOf("Paragraph", Paragraph.class);
     }
 
     @Test

@@ -50,6 +50,17 @@ class SkipTest {
     }
 
     @Test
+    void marksTheCautionsAmongTheNotes() throws Exception {
+        List<LossPreview.Caution> cautions =
+                List.of(new LossPreview.Caution("b", true), new LossPreview.Caution("c", false));
+        previews = id -> CompletableFuture.completedFuture(
+                Optional.of(new LossPreview(LOSS.gap(), List.of(), 0, List.of("a", "b", "c"), cautions)));
+
+        assertThat(preview().get("paragraphs").findValuesAsText("kind"))
+                .containsExactly("note", "lasting_caution", "caution");
+    }
+
+    @Test
     void returnsLastFailureWithoutDetails() throws Exception {
         previews = LossPreviews.NONE;
         assertThat(preview().get("gap").isNull()).isTrue();

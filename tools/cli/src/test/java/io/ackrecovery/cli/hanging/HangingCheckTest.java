@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ackrecovery.cli.CommandFailed;
 import io.ackrecovery.cli.hanging.ParticipantState.Hold;
 import io.ackrecovery.log.LogPosition;
-import io.ackrecovery.operations.hanging.EndCommand;
 import io.ackrecovery.operations.hanging.Fact;
 import io.ackrecovery.operations.hanging.HangingKind;
+import io.ackrecovery.operations.text.EndCommands;
 import io.ackrecovery.store.internal.Decision;
 import io.ackrecovery.store.internal.KeptIds;
 import io.ackrecovery.store.internal.TransactionCounter;
@@ -187,7 +187,8 @@ class HangingCheckTest {
     }
 
     private static String command(Decision decision) {
-        return EndCommand.of(ID, decision, List.of(TOPIC.topic()), false);
+        return new EndCommands(ID.toString(), List.of(), List.of(TOPIC.topic()), false, false, true)
+                .command(decision.toString());
     }
 
     private static String withSearch(Decision decision) {

@@ -38,6 +38,7 @@ public record Advice(List<Step> steps) {
                     + " 'pulsar-admin topics subscriptions TOPIC' must not list its subscription.";
 
     private static final String TOOL = "pulsar-admin ack-recovery ";
+    private static final String YES = " --yes";
     private static final String PREVIEW = "Omit --yes for a preview.";
     static final String RECONNECT = "All clients of the topic reconnect.";
 
@@ -46,9 +47,28 @@ public record Advice(List<Step> steps) {
      *
      * @param action what to do and under which condition, as sentences
      * @param warnings what to do first, and the consequences
+     * @param skipped the log in which the command skips something
      */
     public record Step(
-            String action, List<String> warnings, @Nullable String command) {
+            String action,
+            List<String> warnings,
+            @Nullable String command,
+            List<Caution> cautions,
+            @Nullable Log skipped) {
+
+        Step(String action, List<String> warnings, @Nullable String command) {
+            this(action, warnings, command, List.of(), null);
+        }
+
+        /** @param mayReturn whether the data is only unavailable */
+        static Step toSkip(String action, Log log, boolean mayReturn, CleanUp cleanUp) {
+            return new Step(
+                    action,
+                    costOfSkip(log.kind(), mayReturn),
+                    log.skip(mayReturn ? "skip --unavailable" : "skip"),
+                    Caution.of(new Caution.Skip(log.kind(), mayReturn, cleanUp)),
+                    log);
+        }
 
         static Step of(String action) {
             return new Step(action, List.of(), null);
@@ -60,10 +80,22 @@ public record Advice(List<Step> steps) {
 
         /** All that must be read before the command. */
         public String text() {
-            boolean hasPreview = command != null && command.endsWith(" --yes");
-            return Stream.of(List.of(action), warnings, hasPreview ? List.of(PREVIEW) : List.<String>of())
-                    .flatMap(List::stream)
-                    .collect(Collectors.joining(" "));
+            return Stream.concat(
+                                    Stream.of(actionAndWarnings()),
+                                    cautions.stream().map(Caution::line))
+                            .collect(Collectors.joining(" "))
+                    + (preview() == null ? "" : " " + PREVIEW);
+        }
+
+        public String actionAndWarnings() {
+            return Stream.concat(Stream.of(action), warnings.stream()).collect(Collectors.joining(" "));
+        }
+
+        /** The command that only shows what {@link #command} would do. */
+        public @Nullable String preview() {
+            return command != null && command.endsWith(YES)
+                    ? command.substring(0, command.length() - YES.length())
+                    : null;
         }
     }
 
@@ -114,7 +146,7 @@ public record Advice(List<Step> steps) {
         return (subscription == null ? "" : subscription + " on ") + topic.replaceFirst("^persistent://", "");
     }
 
-    /** The end of a finding. The tools recognize it by its beginning, and print it after the steps. */
+    /** The end of a finding. */
     public static String more(String section) {
         return "More: " + section;
     }
@@ -142,6 +174,12 @@ public record Advice(List<Step> steps) {
      * @param mayReturn whether the data is only unavailable
      */
     public static List<String> beforeSkip(LogKind kind, boolean mayReturn, CleanUp cleanUp) {
+        return Stream.of(costOfSkip(kind, mayReturn), Caution.lines(new Caution.Skip(kind, mayReturn, cleanUp)))
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private static List<String> costOfSkip(LogKind kind, boolean mayReturn) {
         List<String> warnings = new ArrayList<>();
         warnings.add(
                 switch (kind) {
@@ -154,7 +192,6 @@ public record Advice(List<Step> steps) {
             warnings.add(
                     "The transactional messages in the gap stay hidden, also committed ones, even if the storage returns.");
         }
-        warnings.addAll(Caution.lines(new Caution.Skip(kind, mayReturn, cleanUp)));
         return List.copyOf(warnings);
     }
 

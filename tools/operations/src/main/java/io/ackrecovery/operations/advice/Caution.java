@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * The only table of what an operator must do or avoid around a step that cannot be undone. Each row has the facts under
  * which it applies, the demand, the reason, and for a lasting one, until when it holds.
  *
- * <p>All tools print the {@link #line} of a caution as it is. They recognize a lasting one by its label, and repeat it in
- * the result of the step.
+ * <p>All tools print the {@link #line} of a caution as it is. They repeat one that {@link #lasts} in the result of the
+ * step.
  */
 public enum Caution {
     SKIP_ONLY_IF_GONE(
@@ -231,8 +231,12 @@ public enum Caution {
                 .toList();
     }
 
+    public static List<Caution> of(Step step) {
+        return of(List.of(step));
+    }
+
     public static List<String> lines(Step step) {
-        return of(List.of(step)).stream().map(Caution::line).toList();
+        return of(step).stream().map(Caution::line).toList();
     }
 
     /** Whether it still holds after its step. */

@@ -50,10 +50,7 @@ public final class FailureAdvice {
         if (known.disks().callForRepair(problem)) {
             steps.add(BookieAdvice.REPAIR);
         } else if (known.isSkippable()) {
-            steps.add(new Step(
-                    "Otherwise skip the data for good.",
-                    Advice.beforeSkip(log.kind(), false, known.cleanUp()),
-                    log.skip("skip")));
+            steps.add(Step.toSkip("Otherwise skip the data for good.", log, false, known.cleanUp()));
         }
         return new Advice(steps);
     }
@@ -83,17 +80,20 @@ public final class FailureAdvice {
                         new Step(
                                 "If that takes too long, read the whole topic instead.",
                                 Advice.beforeSkipOfSnapshot(),
-                                command == null ? null : command + " --yes"),
+                                command == null ? null : command + " --yes",
+                                List.of(),
+                                log),
                         BookieAdvice.REPAIR);
             }
             case UNAVAILABLE ->
                 List.of(
                         BookieAdvice.toRestore(known.disks()),
                         known.isSkippable() && known.disks() == Disks.UNKNOWN
-                                ? new Step(
+                                ? Step.toSkip(
                                         "If its storage is gone for good, skip the unavailable entries.",
-                                        Advice.beforeSkip(log.kind(), true, known.cleanUp()),
-                                        log.skip("skip --unavailable"))
+                                        log,
+                                        true,
+                                        known.cleanUp())
                                 : BookieAdvice.REPAIR);
             default -> List.of(Advice.forBlockedThread());
         };

@@ -48,10 +48,8 @@ public record TieredStorageAdvice(String storage) {
                     log.command("retry")));
         }
         if (known.isSkippable()) {
-            steps.add(new Step(
-                    "If the objects are gone for good, skip their entries.",
-                    Advice.beforeSkip(log.kind(), known.isRetrying(), known.cleanUp()),
-                    log.skip(known.isRetrying() ? "skip --unavailable" : "skip")));
+            steps.add(Step.toSkip(
+                    "If the objects are gone for good, skip their entries.", log, known.isRetrying(), known.cleanUp()));
         }
         return new Advice(steps);
     }

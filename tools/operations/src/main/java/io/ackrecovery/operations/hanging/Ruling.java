@@ -24,6 +24,7 @@ import static io.ackrecovery.operations.hanging.Fact.TIMED_OUT;
 import static io.ackrecovery.store.internal.Decision.ABORT;
 import static io.ackrecovery.store.internal.Decision.COMMIT;
 
+import io.ackrecovery.operations.text.EndCommands;
 import io.ackrecovery.store.internal.CleanUp;
 import io.ackrecovery.store.internal.Decision;
 import io.ackrecovery.store.record.TxnId;
@@ -275,13 +276,18 @@ public final class Ruling {
      * @param hasDeletedTopic whether the coordinator waits for a topic that does not exist
      */
     public List<String> commands(TxnId transaction, Collection<String> topics, boolean hasDeletedTopic) {
+        return commandParts(transaction, topics, hasDeletedTopic).commands();
+    }
+
+    public EndCommands commandParts(TxnId transaction, Collection<String> topics, boolean hasDeletedTopic) {
         // A command for an id that may be reused is only a preview, and shows what all logs have of that id.
-        boolean search = needsSearch() || idMayBeReused();
-        return offered().stream()
-                .map(end ->
-                        EndCommand.preview(transaction, end, topics, hasDeletedTopic || facts.has(TERMINATED), search))
-                .map(preview -> idMayBeReused() ? preview : preview + EndCommand.YES)
-                .toList();
+        return new EndCommands(
+                transaction.toString(),
+                offered().stream().map(Decision::toString).toList(),
+                List.copyOf(topics),
+                hasDeletedTopic || facts.has(TERMINATED),
+                needsSearch() || idMayBeReused(),
+                !idMayBeReused());
     }
 
     /** The ends of the {@link #commands}, in their order. */

@@ -9,6 +9,7 @@ import io.ackrecovery.store.internal.Decision;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pulsar.broker.PulsarServerException;
@@ -124,28 +125,32 @@ public record Participants(PulsarService broker, PulsarCalls calls, UnloadedLogs
     }
 
     private CompletableFuture<Participant> ask(TxnID transaction, String topic, @Nullable String subscription) {
-        return calls.make(() -> state(transaction, topic, subscription))
-                .exceptionally(failure -> Causes.unwrap(failure) instanceof NotFoundException
-                        ? "is not loaded"
-                        : "does not answer: " + Causes.text(failure))
-                .thenApply(state -> new Participant(topic, subscription, state, false));
+        Function<String, Participant> inState = state -> new Participant(topic, subscription, state, false);
+        return calls.make(() -> query(transaction, topic, subscription, inState))
+                .exceptionally(failure -> inState.apply(
+                        Causes.unwrap(failure) instanceof NotFoundException
+                                ? "is not loaded"
+                                : "does not answer: " + Causes.text(failure)));
     }
 
-    private CompletableFuture<String> state(TxnID transaction, String topic, @Nullable String subscription)
+    private CompletableFuture<Participant> query(
+            TxnID transaction, String topic, @Nullable String subscription, Function<String, Participant> inState)
             throws PulsarServerException {
         Transactions admin = broker.getAdminClient().transactions();
         if (subscription != null) {
             return admin.getPendingAckStatsAsync(topic, subscription)
-                    .thenApply(stats -> READY.equals(stats.state) ? "is ready" : "has the state " + stats.state);
+                    .thenApply(stats ->
+                            inState.apply(READY.equals(stats.state) ? "is ready" : "has the state " + stats.state));
         }
         return admin.getTransactionBufferStatsAsync(topic)
                 .thenCombine(admin.getTransactionInBufferStatsAsync(transaction, topic), (buffer, open) -> {
                     if (!READY.equals(buffer.state)) {
-                        return "has the state " + buffer.state;
+                        return inState.apply("has the state " + buffer.state);
                     }
                     return open.startPosition == null
-                            ? "holds back nothing"
-                            : "holds back all messages from " + open.startPosition;
+                            ? inState.apply("holds back nothing")
+                            : inState.apply("holds back all messages from " + open.startPosition)
+                                    .holding();
                 });
     }
 

@@ -6,6 +6,7 @@ import io.ackrecovery.operations.advice.EndAdvice;
 import io.ackrecovery.operations.hanging.Fact;
 import io.ackrecovery.operations.hanging.HangingKind;
 import io.ackrecovery.operations.hanging.Ruling;
+import io.ackrecovery.operations.text.EndCommands;
 import io.ackrecovery.pulsar.logs.Namespaces;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorAnswer;
@@ -249,6 +250,7 @@ final class TrackedTransaction {
         boolean giveUp = participants.stream().anyMatch(Participant::deleted);
         TransactionEvidence all = evidence.andOpenIn(holders);
         Ruling ruling = all.ruling();
+        EndCommands ends = ruling.commandParts(TxnIds.fromPulsar(id), topics, giveUp);
         boolean isBeforeTimeout =
                 coordinatorAnswer.orElse(null) instanceof CoordinatorAnswer.Here here && here.isRunning(wall);
         return new HangingReport.Hanging(
@@ -257,11 +259,18 @@ final class TrackedTransaction {
                 age(now, wall),
                 ruling.decision().map(Decision::toString).orElse(null),
                 participants,
-                ruling.commands(TxnIds.fromPulsar(id), topics, giveUp),
+                ends.commands(),
                 Fact.names(all.facts()),
                 ruling.reason(),
                 ruling.outcome().toString(),
                 Stream.concat(EndAdvice.of(ruling).unexamined().stream(), EndAdvice.of(ruling).warning().stream())
-                        .toList());
+                        .toList(),
+                new HangingReport.CommandParts(
+                        ends.decisions(),
+                        ends.topics(),
+                        ends.giveUp(),
+                        ends.search(),
+                        ends.confirmed(),
+                        ends.previews()));
     }
 }

@@ -56,7 +56,11 @@ public record TransactionEvidence(Set<Fact> facts, List<Participant> listed, Lis
     /** Names each participant once. A holder in this broker can say exactly what they hold back. */
     public List<Participant> participants(TxnID transaction, List<LoadedParticipant> holders) {
         Map<Pair<String, String>, Participant> byName = new LinkedHashMap<>();
-        Stream.concat(listed.stream(), holders.stream().map(holder -> holder.describe(holder.heldBack(transaction))))
+        Stream.concat(
+                        listed.stream(),
+                        holders.stream()
+                                .map(holder -> holder.describe(holder.heldBack(transaction))
+                                        .holding()))
                 .forEach(each -> byName.put(Pair.of(each.topic(), each.subscription()), each));
         return List.copyOf(byName.values());
     }

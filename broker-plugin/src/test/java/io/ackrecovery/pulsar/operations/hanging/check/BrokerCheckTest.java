@@ -100,6 +100,10 @@ class BrokerCheckTest {
         assertThat(checks(1).transactions()).singleElement().satisfies(found -> {
             assertThat(found.ageInMillis()).isEqualTo(45_000);
             assertThat(found.commands()).hasSize(2);
+            assertThat(found.commandParts().decisions()).containsExactly("commit", "abort");
+            assertThat(found.commandParts().previews())
+                    .map(preview -> preview + " --yes")
+                    .isEqualTo(found.commands());
         });
 
         assertThat(checks(100).count()).isOne();

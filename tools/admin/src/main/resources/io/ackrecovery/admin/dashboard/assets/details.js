@@ -1,6 +1,6 @@
 // The dialog with the details of a recovery and its commands.
 
-import {element, IS_BROKER, lasting, paragraphs} from "./finding.js";
+import {caution, element, IS_BROKER, paragraphs} from "./finding.js";
 import {fullName, item, number, phase, plural, progressText, shortCause, shortName, timeLeft, waiting} from "./format.js";
 import {historyItem} from "./history.js";
 import {command, request} from "./requests.js";
@@ -119,8 +119,8 @@ export class Details {
 
   /** A caution stays until the dialog is closed, because it outlasts the skip and the last transaction in doubt. */
   #showCautions(more) {
-    more.forEach((caution) => this.#cautions.add(caution));
-    byId("details-cautions").replaceChildren(...paragraphs([...this.#cautions]));
+    more.forEach((text) => this.#cautions.add(text));
+    byId("details-cautions").replaceChildren(...paragraphs([...this.#cautions].map(caution)));
   }
 
   #showInDoubt(transactions) {
@@ -158,7 +158,7 @@ export class Details {
     this.#showMessage("");
     this.#preview = body;
     byId("preview-gap").textContent = body.gap === null ? body.lastCause : gapText(body.gap);
-    byId("preview-notes").replaceChildren(...body.notes.map((note) => element("li", ...paragraphs([note]))));
+    byId("preview-notes").replaceChildren(...body.paragraphs.map((note) => element("li", ...paragraphs([note]))));
     byId("preview-transactions-section").hidden = body.gap === null || body.gap.where === "snapshot";
     byId("preview-transactions").hidden = body.transactionCount === 0;
     byId("preview-transactions-title").textContent =
@@ -182,10 +182,10 @@ export class Details {
   }
 
   async #skip() {
-    const {preview, notes} = this.#preview;
+    const {preview, paragraphs: notes} = this.#preview;
     if (await this.#command("skip", {preview}, "Accepted: the recovery continues without the lost data.")) {
       this.#clearPreview();
-      const cautions = lasting(notes);
+      const cautions = notes.filter(({kind}) => kind === "lasting_caution").map(({text}) => text);
       this.#showCautions(cautions.length === 0 && this.#recovery.kind === "transaction_coordinator" ? [CAUTIONS_NOT_KNOWN] : cautions);
     }
   }

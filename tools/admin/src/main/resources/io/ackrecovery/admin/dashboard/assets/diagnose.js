@@ -1,6 +1,6 @@
 // Shows what is wrong in the Pulsar cluster, and on request why the consumers of a topic get nothing.
 
-import {element, groups, IS_BROKER, lasting, link, MORE, paragraphs, step} from "./finding.js";
+import {caution, element, groups, IS_BROKER, link, paragraphs, step} from "./finding.js";
 import {plural} from "./format.js";
 import {request} from "./requests.js";
 
@@ -9,19 +9,20 @@ const CONTROLS = "summary, button";
 
 const byId = (id) => document.getElementById(id);
 
-const withoutLink = (details) => details.filter((line) => !line.startsWith(MORE));
+const has = (items, {text}) => items.some((each) => each.text === text);
+
+const ownParagraphs = (found, shared) => found.paragraphs.filter((each) => !has(shared, each));
 
 /**
  * What findings with the same cause and steps have in common.
  *
- * @param buttons returns the buttons for a step's command
+ * @param buttons returns the buttons for a step
  */
 function explanation(same, details, buttons = () => []) {
-  const commands = (index) => same.map((found) => found.steps[index].command).filter((command) => command !== null);
-  const links = new Set(same.flatMap((found) => found.details).filter((line) => line.startsWith(MORE)));
-  return [...paragraphs(withoutLink(details)),
-    element("ul", ...same[0].steps.map(({text, command}, index) => step(text, commands(index), buttons(command)))),
-    ...[...links].map((line) => link(line.slice(MORE.length)))];
+  const commands = (index) => same.map((found) => found.steps[index]).filter(({command}) => command);
+  return [...paragraphs(details),
+    element("ul", ...same[0].steps.map((each, index) => step(each.paragraphs, commands(index), buttons(each)))),
+    ...[...new Set(same.map((found) => found.section))].map(link)];
 }
 
 /** Each transaction has its own commands after the explanation, so that no block of them ends several. */
@@ -29,34 +30,33 @@ function transactions(same, shared) {
   const headlines = [...new Set(same.map((found) => found.summary))].map((summary) => element("h3", summary));
   const common = same.map((found) => ({...found, steps: found.steps.filter(({command}) => !command)}));
   const own = (found) => [element("h4", `Transaction ${found.transaction}`),
-    ...paragraphs(withoutLink(found.details).filter((line) => !shared.includes(line))),
-    element("ul", ...found.steps.filter(({command}) => command).map(({text, command}) => step(text, [command])))];
+    ...paragraphs(ownParagraphs(found, shared)),
+    element("ul", ...found.steps.filter(({command}) => command).map((each) => step(each.paragraphs, [each])))];
   return element("article", ...headlines, ...explanation(common, [`For each of the ${same.length} transactions below:`, ...shared]),
     ...same.flatMap(own));
 }
 
 function block(same) {
   const where = same[0].scope === "cluster" ? "In the Pulsar cluster: " : "";
-  const shared = same[0].details.filter((line) => same.every((found) => found.details.includes(line)));
+  const shared = same[0].paragraphs.filter((each) => same.every((found) => has(found.paragraphs, each)));
   if (same.length > 1 && same[0].transaction && same[0].steps.some(({command}) => command)) {
     return transactions(same, shared);
   }
   const own = groups(same, (found) => found.summary).flatMap((alike) => [element("h3", where + alike[0].summary),
-    ...paragraphs(alike.flatMap((found) => withoutLink(found.details)).filter((line) => !shared.includes(line)))]);
+    ...paragraphs(alike.flatMap((found) => ownParagraphs(found, shared)))]);
   return element("article", ...own, ...explanation(same, same.length > 1 ? ["For each of these:", ...shared] : shared));
 }
 
-/** A button for the skip that a finding about the Pulsar cluster advises. Its steps are those for its first example. */
-function skipButtons({topics, details}, command, previewSkip) {
-  if (!command?.includes(" ack-recovery skip ")) {
+/** A button for a step that is a skip. */
+function skipButtons({skips}, previewSkip) {
+  if (!skips) {
     return [];
   }
-  const isExample = ({topic, subscription}) => topic === topics[0]
-    && (subscription ? details[1].startsWith(`${topic}, subscription ${subscription}: `) : !command.includes(" --subscription"));
+  const isSkipped = ({topic, subscription}) => topic === skips.topic && (subscription ?? null) === skips.subscription;
   const button = element("button", "Preview the skip …");
   button.type = "button";
   button.addEventListener("click", () => {
-    if (!previewSkip(isExample)) {
+    if (!previewSkip(isSkipped)) {
       button.replaceWith("The table does not list this recovery. Show the recoveries of all nodes, or use the command.");
     }
   });
@@ -94,26 +94,24 @@ export function offerDiagnosis(access) {
  * A count, and a headline for each finding, which opens to its details. An open finding would push the next headline out
  * of view, so only a single one is open at first. Each then stays as it was.
  */
-function healthLines({findings, checked, incomplete}, open, previewSkip) {
+function healthLines({findings, checked, cautions = [], incomplete}, open, previewSkip) {
   const line = (key, headline, content) => {
     const details = element("details", element("summary", ...headline), ...content);
     details.dataset.key = key;
     details.open = open.get(key) ?? findings.length === 1;
     return details;
   };
-  const cautions = lasting(checked);
   if (findings.length + incomplete.length === 0) {
-    const examined = checked.filter((text) => !cautions.includes(text));
-    return [line("healthy", [element("b", "Found nothing wrong in what was examined.")], paragraphs(examined)), ...paragraphs(cautions)];
+    return [line("healthy", [element("b", "Found nothing wrong in what was examined.")], paragraphs(checked)), ...paragraphs(cautions.map(caution))];
   }
   const lines = findings.map((found, index) => {
-    const [cause, ...details] = found.details;
+    const [cause, ...details] = found.paragraphs;
     const earlier = findings.slice(0, index).filter((each) => each.cause === found.cause);
-    return line(`${found.cause} ${earlier.length}`, [element("b", found.summary), " ", cause],
-      explanation([found], details, (command) => skipButtons(found, command, previewSkip)));
+    return line(`${found.cause} ${earlier.length}`, [element("b", found.summary), " ", cause.text],
+      explanation([found], details, (each) => skipButtons(each, previewSkip)));
   });
   return [element("h2", `${plural(findings.length, "finding", "findings")} in the Pulsar cluster`), ...lines,
-    ...paragraphs([...cautions, ...incomplete])];
+    ...paragraphs([...cautions.map(caution), ...incomplete])];
 }
 
 /**

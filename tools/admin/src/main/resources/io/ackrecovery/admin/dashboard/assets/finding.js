@@ -1,7 +1,5 @@
 // The form that all findings share: the effect on users, the cause, the steps with their costs, and a link.
 
-export const MORE = "More: ";
-
 // A node has no topics or clients, and serves its dashboard at the root.
 export const IS_BROKER = location.pathname.includes("/admin/v3/");
 
@@ -11,22 +9,16 @@ export function element(tag, ...children) {
   return created;
 }
 
-const CAUTION = /(Lasting caution:|Caution:)(?= )/;
+const CAUTIONS = ["caution", "lasting_caution"];
 
-/** The texts that still hold after their step, and that its result repeats. */
-export const lasting = (texts) => texts.filter((text) => text.startsWith("Lasting caution: "));
+export const caution = (text) => ({kind: "caution", text});
 
-/** Each caution begins a paragraph, with its label in bold. */
-export const paragraphs = (lines) => lines.flatMap((line) => {
-  const [first, ...cautions] = line.split(CAUTION);
-  const created = first === "" ? [] : [element("p", first)];
-  for (let i = 0; i < cautions.length; i += 2) {
-    created.push(element("p", element("b", cautions[i]), cautions[i + 1]));
-  }
+/** @param items strings, or paragraphs of the admin API */
+export const paragraphs = (items) => items.map((item) => {
+  const created = element("p", item.text ?? item);
+  created.classList.toggle("caution", CAUTIONS.includes(item.kind));
   return created;
 });
-
-const CONFIRMATION = / --yes$/;
 
 /** A command with a button that copies it alone. */
 export function commandLine(command, label = "") {
@@ -48,21 +40,22 @@ export function commandLine(command, label = "") {
   return line;
 }
 
-/** A command that ends with --yes follows its preview, which is the same command without that option. */
-export const commandLines = (command) => (CONFIRMATION.test(command)
-  ? [commandLine(command.replace(CONFIRMATION, ""), "Preview"), commandLine(command, "Act")]
+/** A command follows its preview. */
+const commandLines = ({command, preview}) => (preview && preview !== command
+  ? [commandLine(preview, "Preview"), commandLine(command, "Act")]
   : [commandLine(command)]);
 
 /**
- * The text has the cost of the commands, so it comes first.
+ * The texts have the cost of the commands, so they come first.
  *
+ * @param commands each is {command, preview}
  * @param buttons for a preview in the page
  */
-export const step = (text, commands, buttons = []) =>
-  element("li", ...paragraphs([text.replace(" Omit --yes for a preview.", "")]), ...buttons, ...[...new Set(commands)].flatMap(commandLines));
+export const step = (texts, commands, buttons = []) =>
+  element("li", ...paragraphs(texts), ...buttons, ...groups(commands, ({command}) => command).flatMap(([first]) => commandLines(first)));
 
 /** The server does not have the manual. */
-export const link = (section) => element("p", `${MORE}${section}, in the unpacked release`);
+export const link = (section) => element("p", `More: ${section}, in the unpacked release`);
 
 /** Lists of the items with equal keys, in the order of their first items. */
 export function groups(items, key) {

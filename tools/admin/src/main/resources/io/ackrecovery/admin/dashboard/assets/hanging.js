@@ -1,6 +1,6 @@
 // The hanging transactions of one broker or all, with the commands that end them.
 
-import {element, groups, link, paragraphs, step} from "./finding.js";
+import {caution, element, groups, link, paragraphs, step} from "./finding.js";
 import {plural, shortName, span, topicName} from "./format.js";
 import {request} from "./requests.js";
 import {addMissing, missingText, reportUrl} from "./scope.js";
@@ -17,9 +17,9 @@ const KINDS = {
 
 const byId = (id) => document.getElementById(id);
 
-/** A coordinator also lists participants in which the transaction has ended. Only their state shows that. */
+/** A coordinator also lists participants in which the transaction has ended. */
 function effect(same) {
-  const holding = same.flatMap((each) => each.participants).filter(({state}) => /^holds(?! back nothing)/.test(state));
+  const holding = same.flatMap((each) => each.participants).filter(({holds}) => holds);
   const topics = holding.filter(({subscription}) => subscription === null);
   const names = [...new Set((topics.length > 0 ? topics : holding).map(shortName))];
   const who = names[0] + (names.length > 1 ? ` and ${names.length - 1} more` : "");
@@ -34,16 +34,17 @@ async function adviceFor(access, {facts, warnings}) {
   const {ok, body} = facts?.length > 0 ? await request(access, "GET", `api/v1/ruling?facts=${facts.join(",")}`) : {ok: false};
   const preview = (end) => ({action: `Read the preview before you ${end} it. That cannot be undone.`});
   return (ok && body.advice)
-    || {explanation: warnings ?? [], commit: preview("commit"), abort: preview("abort"), section: "docs/hanging.md#find-and-end-them"};
+    || {paragraphs: (warnings ?? []).map(caution), commit: preview("commit"), abort: preview("abort"), section: "docs/hanging.md#find-and-end-them"};
 }
 
 /** Each transaction has its own commands, so that no block of them ends several. */
-function transactionItem({transaction, kind, participants, commands, node, index}, advice) {
+function transactionItem({transaction, kind, participants, commands, commandParts, node, index}, advice) {
+  const {decisions, previews} = commandParts;
   const age = element("span");
   age.dataset.index = index;
   return element("li", element("p", element("b", transaction), `${node ? ` on ${node}` : ""} ${KINDS[kind] ?? kind}`, age),
     ...paragraphs(participants.map((each) => `${topicName(each)}${each.subscription === null ? "" : `, subscription ${each.subscription}`}: ${each.state}`)),
-    element("ul", ...commands.map((command) => step(advice[command.includes(" --commit") ? "commit" : "abort"].action, [command]))));
+    element("ul", ...commands.map((command, at) => step([advice[decisions[at]].action], [{command, preview: previews[at]}]))));
 }
 
 /** Transactions with the same facts share their explanation. */
@@ -53,7 +54,7 @@ async function causeItem(access, same) {
   const transactions = element("ul", ...same.map((each) => transactionItem(each, advice)));
   transactions.className = "plain";
   return element("li", element("b", effect(same)),
-    ...paragraphs([first.reason && `Decision: ${first.outcome}. Evidence: ${first.reason}.`, ...advice.explanation].filter(Boolean)),
+    ...paragraphs([first.reason && `Decision: ${first.outcome}. Evidence: ${first.reason}.`, ...advice.paragraphs].filter(Boolean)),
     link(advice.section),
     transactions);
 }

@@ -1,6 +1,7 @@
 // Sends requests for one or more recoveries.
 
 import {json} from "./format.js";
+import {completed} from "./release17.js";
 
 /**
  * Resolves to {ok, status, body}, also if there is no answer.
@@ -12,7 +13,7 @@ export async function request(access, method, url, content = null) {
     // The server refuses commands without this content type, because other sites could send them.
     const headers = method === "POST" ? {...access.headers(), "Content-Type": "application/json"} : access.headers();
     const response = await fetch(url, {method, headers, body: content && JSON.stringify(content), cache: "no-store"});
-    return {ok: response.ok, status: response.status, body: await json(response)};
+    return {ok: response.ok, status: response.status, body: completed(await json(response))};
   } catch (failure) {
     return {ok: false, status: 0, body: {error: `No answer from the server: ${failure.message}`}};
   }

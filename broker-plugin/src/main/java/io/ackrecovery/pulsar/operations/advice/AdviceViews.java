@@ -1,0 +1,43 @@
+package io.ackrecovery.pulsar.operations.advice;
+
+import io.ackrecovery.admin.Paragraph;
+import io.ackrecovery.admin.diagnose.Diagnosis;
+import io.ackrecovery.operations.advice.Advice;
+import io.ackrecovery.operations.advice.Caution;
+import io.ackrecovery.operations.advice.EndAdvice;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Turns advice into fields, so that no client has to recognize a sentence or take a command apart. */
+public final class AdviceViews {
+
+    private static final String SEE_ABOVE = "The steps above for the same cause also apply here.";
+
+    /** Stands for the steps that an earlier finding has. */
+    public static final Diagnosis.Step REFERENCE =
+            new Diagnosis.Step(SEE_ABOVE, null, List.of(Paragraph.note(SEE_ABOVE)), null, null, true);
+
+    private AdviceViews() {}
+
+    public static Diagnosis.Step step(Advice.Step step) {
+        Advice.Log log = step.skipped();
+        return new Diagnosis.Step(
+                step.text(),
+                step.command(),
+                Stream.concat(Stream.of(Paragraph.note(step.actionAndWarnings())), paragraphs(step.cautions()).stream())
+                        .toList(),
+                step.preview(),
+                log == null || log.topic() == null ? null : new Diagnosis.Skipped(log.topic(), log.subscription()),
+                false);
+    }
+
+    public static List<Paragraph> explanation(EndAdvice advice) {
+        return Paragraph.of(advice.explanation(), paragraphs(advice.cautions()));
+    }
+
+    private static List<Paragraph> paragraphs(List<Caution> cautions) {
+        return cautions.stream()
+                .map(caution -> Paragraph.caution(caution.line(), caution.lasts()))
+                .toList();
+    }
+}

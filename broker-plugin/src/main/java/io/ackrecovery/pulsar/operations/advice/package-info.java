@@ -1,0 +1,2 @@
+/** The advice that all tools share, in the form of the admin API. */
+package io.ackrecovery.pulsar.operations.advice;
