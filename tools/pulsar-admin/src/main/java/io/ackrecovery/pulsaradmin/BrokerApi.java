@@ -86,10 +86,7 @@ final class BrokerApi {
                 return call.send(path + "?broker=" + Recoveries.encode(id));
             } catch (PulsarAdminException again) {
                 // The first failure names the broker and the reason.
-                throw again instanceof PulsarAdminException.ConnectException
-                                || withoutApi().equals(again.getMessage())
-                        ? failed
-                        : again;
+                throw again instanceof PulsarAdminException.ConnectException || again instanceof NoApi ? failed : again;
             }
         }
     }
@@ -127,8 +124,8 @@ final class BrokerApi {
         for (int attempt = 1; ; attempt++) {
             try {
                 return sendOnce(request, path);
-            } catch (PulsarAdminException failed) {
-                if (attempt == ATTEMPTS_DURING_UPGRADE || !withoutApi().equals(failed.getMessage())) {
+            } catch (NoApi failed) {
+                if (attempt == ATTEMPTS_DURING_UPGRADE) {
                     throw failed;
                 }
             }
@@ -152,8 +149,13 @@ final class BrokerApi {
         }
     }
 
-    private String withoutApi() {
-        return broker + " does not serve the API of Ack Recovery: install the plug-in and its servlet in the brokers";
+    /** The request has reached a stock broker. */
+    private static final class NoApi extends PulsarAdminException {
+        private static final long serialVersionUID = 1L;
+
+        NoApi(String reason) {
+            super(reason, null, reason, 404);
+        }
     }
 
     private JsonNode read(Response response) throws PulsarAdminException {
@@ -166,11 +168,13 @@ final class BrokerApi {
         if (response.getStatusCode() / 100 == 2) {
             return Release17.completed(body);
         }
+        if (response.getStatusCode() == 404 && !body.has("error")) {
+            throw new NoApi(broker
+                    + " does not serve the API of Ack Recovery: install the plug-in and its servlet in the brokers");
+        }
         // As when a broker interceptor rejects the request.
         String ofPulsar = body.path("reason").asText(response.getStatusText());
-        String reason = response.getStatusCode() == 404 && !body.has("error")
-                ? withoutApi()
-                : Output.escaped(body.path("error").asText(ofPulsar));
+        String reason = Output.escaped(body.path("error").asText(ofPulsar));
         throw new PulsarAdminException(reason, null, reason, response.getStatusCode());
     }
 }

@@ -6,7 +6,6 @@ import io.ackrecovery.operations.advice.EndAdvice;
 import io.ackrecovery.operations.advice.TopicAdvice;
 import io.ackrecovery.operations.hanging.Fact;
 import io.ackrecovery.operations.hanging.Ruling;
-import io.ackrecovery.pulsar.logs.Namespaces;
 import io.ackrecovery.pulsar.operations.advice.AdviceViews;
 import io.ackrecovery.pulsar.operations.diagnose.Observations.Transaction;
 import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.Hold;
@@ -156,7 +155,7 @@ record TransactionFindings(Observations seen, long now) {
                         + (transaction.known().facts().contains(Fact.COMMITTING) ? "committing" : "aborting")
                         + " it, and waits for its topics and subscriptions.");
         transaction.known().participants().stream()
-                .filter(listed -> listed.state().equals(Namespaces.HAS_LEFT))
+                .filter(Participant::unserved)
                 .findFirst()
                 .ifPresent(left -> draft.detail("Its topic " + left.topic() + " " + left.state() + ".")
                         .step(Advice.toDiagnose(left.topic())));

@@ -11,12 +11,19 @@ import org.jspecify.annotations.Nullable;
  * @param deleted whether the topic no longer exists, or is not persistent
  * @param terminated whether the topic can store no marker
  * @param holds whether the transaction is known to hold back its messages or acknowledgements
+ * @param unserved whether its namespace has left the Pulsar cluster
  */
 public record Participant(
-        String topic, @Nullable String subscription, String state, boolean deleted, boolean terminated, boolean holds) {
+        String topic,
+        @Nullable String subscription,
+        String state,
+        boolean deleted,
+        boolean terminated,
+        boolean holds,
+        boolean unserved) {
 
     public Participant(String topic, @Nullable String subscription, String state, boolean deleted, boolean terminated) {
-        this(topic, subscription, state, deleted, terminated, false);
+        this(topic, subscription, state, deleted, terminated, false, false);
     }
 
     public Participant(String topic, @Nullable String subscription, String state, boolean deleted) {
@@ -24,7 +31,7 @@ public record Participant(
     }
 
     public Participant holding() {
-        return new Participant(topic, subscription, state, deleted, terminated, true);
+        return new Participant(topic, subscription, state, deleted, terminated, true, unserved);
     }
 
     /** Whether the transaction can end only without this participant. */

@@ -114,8 +114,8 @@ public record Participants(PulsarService broker, PulsarCalls calls, UnloadedLogs
         return calls.make(() -> Namespaces.hasLeft(broker, topic))
                 .thenCompose(hasLeft -> {
                     if (hasLeft) {
-                        return CompletableFuture.completedFuture(
-                                new Participant(topic, listed.subscription(), Namespaces.HAS_LEFT, false));
+                        return CompletableFuture.completedFuture(new Participant(
+                                topic, listed.subscription(), Namespaces.HAS_LEFT, false, false, false, true));
                     }
                     return ask
                             ? ask(transaction, topic, listed.subscription())

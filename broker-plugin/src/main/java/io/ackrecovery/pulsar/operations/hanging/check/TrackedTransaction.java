@@ -7,7 +7,6 @@ import io.ackrecovery.operations.hanging.Fact;
 import io.ackrecovery.operations.hanging.HangingKind;
 import io.ackrecovery.operations.hanging.Ruling;
 import io.ackrecovery.operations.text.EndCommands;
-import io.ackrecovery.pulsar.logs.Namespaces;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorAnswer;
 import io.ackrecovery.pulsar.operations.hanging.access.LoadedParticipant;
@@ -240,7 +239,7 @@ final class TrackedTransaction {
     HangingReport.Hanging describe(List<LoadedParticipant> holders, long now, long wall) {
         List<Participant> participants = evidence.participants(id, holders).stream()
                 .sorted(Comparator.comparing((Participant each) -> !each.cannotEnd())
-                        .thenComparing(each -> !each.state().equals(Namespaces.HAS_LEFT)))
+                        .thenComparing(each -> !each.unserved()))
                 .limit(MAX_LISTED)
                 .toList();
         List<String> topics = participants.stream()
