@@ -19,6 +19,7 @@ version_set=AfterReplayIT,AppendsIT,BatchedCoordinatorIT,BrokerTrimmingIT,Checkp
 version_set+=,ForeignSegmentIT,GuardCostsIT,GuardsIT,HeldLocksIT,IdleLogIT,InstalledRepairIT,PlainReplayIT,ReplacedSubscriptionIT
 version_set+=,SeekDuringReplayIT,SeekIT,SeekRepairIT,TopicRecoveryIT,UnavailableTopicIT,UnloadIT,WaitingRequestsIT
 version_set+=,ApprovedLedgerIT,CautionsIT,InvalidSettingIT,KafkaHandlerIT,LostCommitsIT,MissingLastLedgerIT
+version_set+=,ClearedGapsIT,SoundBookiesIT
 version_set+=,LargeEntriesIT,LateBatchesIT,OrdinaryTopicsIT
 version_set+=,ClusterPortIT,FailedDeletionIT,FailedReadsIT,LostAnswerReplicationIT,RefusedSubscriptionIT,WallClockIT
 version_set+=,EarlyTerminationIT,FencedTopicIT,FreshStartIT,GivenUpEndIT,LostAnswersIT,RemediesIT,UnservedTopicIT

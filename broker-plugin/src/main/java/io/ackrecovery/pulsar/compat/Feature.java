@@ -11,6 +11,7 @@ public enum Feature {
     PENDING_ACK_METRICS("metrics of batched pending-ack writes", PENDING_ACK_RECOVERY),
     GATHERING("requests to other brokers", PENDING_ACK_RECOVERY),
     DISPATCHER_DIAGNOSIS("diagnosis of dispatchers", PENDING_ACK_RECOVERY),
+    CONNECTION_DIAGNOSIS("diagnosis of connections to bookies", PENDING_ACK_RECOVERY),
     COORDINATOR_RECOVERY("recovery of coordinators", null),
     COORDINATOR_METRICS("metrics of batched coordinator writes", COORDINATOR_RECOVERY),
     METADATA_SYNC("syncing with ZooKeeper before a read of kept ids", COORDINATOR_RECOVERY),

@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.compat;
 import static io.ackrecovery.pulsar.compat.Feature.ABORTS_OF_LOST_LEDGERS;
 import static io.ackrecovery.pulsar.compat.Feature.BUFFER_RECOVERY;
 import static io.ackrecovery.pulsar.compat.Feature.CHECKPOINTS;
+import static io.ackrecovery.pulsar.compat.Feature.CONNECTION_DIAGNOSIS;
 import static io.ackrecovery.pulsar.compat.Feature.COORDINATOR_METRICS;
 import static io.ackrecovery.pulsar.compat.Feature.COORDINATOR_RECOVERY;
 import static io.ackrecovery.pulsar.compat.Feature.DISPATCHER_DIAGNOSIS;
@@ -27,6 +28,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.common.util.OrderedScheduler;
 import org.apache.bookkeeper.mledger.Position;
+import org.apache.bookkeeper.net.BookieId;
 import org.apache.commons.lang3.reflect.TypeLiteral;
 import org.apache.commons.lang3.tuple.Pair;
 import org.apache.pulsar.broker.PulsarService;
@@ -73,6 +75,12 @@ enum Member {
     ADMIN_CONNECTOR(GATHERING, Owner.ADMIN, "asyncHttpConnector", AsyncHttpConnector.class),
 
     DISPATCHER(DISPATCHER_DIAGNOSIS, Owner.SUBSCRIPTION, "dispatcher", Dispatcher.class),
+
+    BOOKIE_POOLS(
+            CONNECTION_DIAGNOSIS, Owner.BOOKIE_CLIENT, "channels", new TypeLiteral<Map<BookieId, ?>>() {}.getType()),
+    CONNECTIONS(CONNECTION_DIAGNOSIS, Owner.BOOKIE_POOL, "clients", Object[].class),
+    V3_CONNECTIONS(CONNECTION_DIAGNOSIS, Owner.BOOKIE_POOL, "clientsV3Enforced", Object[].class),
+    CONNECTION_STATE(CONNECTION_DIAGNOSIS, Owner.CONNECTION, "state", Enum.class),
 
     COORDINATORS(
             COORDINATOR_RECOVERY,
@@ -136,6 +144,9 @@ enum Member {
         static final String DUAL_STORE = "org.apache.pulsar.metadata.impl.DualMetadataStore";
         static final String MANAGED_LEDGER = "org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl";
         static final String LEDGER_CONFIG = "org.apache.bookkeeper.mledger.ManagedLedgerConfig";
+        static final String BOOKIE_CLIENT = "org.apache.bookkeeper.proto.BookieClientImpl";
+        static final String BOOKIE_POOL = "org.apache.bookkeeper.proto.DefaultPerChannelBookieClientPool";
+        static final String CONNECTION = "org.apache.bookkeeper.proto.PerChannelBookieClient";
         static final String TRANSACTION = "org.apache.pulsar.broker.transaction.";
         static final String HANDLE = TRANSACTION + "pendingack.impl.PendingAckHandleImpl";
         static final String STORE = TRANSACTION + "pendingack.impl.MLPendingAckStore";

@@ -8,16 +8,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.common.util.OrderedScheduler;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl;
+import org.apache.bookkeeper.net.BookieId;
+import org.apache.bookkeeper.proto.BookieClient;
 import org.apache.commons.lang3.tuple.Pair;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.service.Dispatcher;
@@ -273,6 +277,26 @@ public final class StockInternals {
     /** An admin client has no public method for other hosts and paths. */
     public static AsyncHttpConnector connector(PulsarAdminImpl admin) {
         return (AsyncHttpConnector) read(Member.ADMIN_CONNECTOR, admin);
+    }
+
+    /** The bookies to which this client is opening a connection. Takes no lock. Empty if that feature is off. */
+    public static Set<BookieId> connectingTo(BookieClient client) {
+        if (!PULSAR.supports(Feature.CONNECTION_DIAGNOSIS) || !has(Member.BOOKIE_POOLS, client)) {
+            return Set.of();
+        }
+        return ((Map<BookieId, ?>) read(Member.BOOKIE_POOLS, client))
+                .entrySet().stream()
+                        .filter(pool -> has(Member.CONNECTIONS, pool.getValue()) && isConnecting(pool.getValue()))
+                        .map(Map.Entry::getKey)
+                        .collect(Collectors.toSet());
+    }
+
+    private static boolean isConnecting(Object pool) {
+        return Stream.of(Member.CONNECTIONS, Member.V3_CONNECTIONS)
+                .flatMap(connections -> Stream.of((Object[]) read(connections, pool)))
+                .anyMatch(connection -> ((Enum<?>) read(Member.CONNECTION_STATE, connection))
+                        .name()
+                        .equals("CONNECTING"));
     }
 
     private static Object read(Member field, @Nullable Object owner) {

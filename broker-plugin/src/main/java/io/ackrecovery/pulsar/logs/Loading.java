@@ -129,8 +129,10 @@ final class Loading extends BrokerLog.WithRecovery {
         }
         if (prepared.failure() != null) {
             String what = "log " + setup.log() + " cannot be opened: the lookup of its policies has failed: "
-                    + Causes.text(prepared.failure());
-            prepared.open().answer().completeExceptionally(new LogUnavailable(what, prepared.failure()));
+                    + Causes.textWithInnermost(prepared.failure());
+            prepared.open()
+                    .answer()
+                    .completeExceptionally(new LogUnavailable(what, new PolicyLookupFailed(prepared.failure())));
         } else if (prepared.opener().isPresent()) {
             confirmOwner(prepared.open(), prepared.opener().get());
         } else {

@@ -23,6 +23,8 @@ final class ChangedPulsar extends ClassLoader {
                 ? "<init>"
                 : member.declaration.replaceAll("\\(.*", "").replaceAll(".* ", "");
         new ClassReader(member.owner).accept(owner, ClassReader.SKIP_CODE);
+        // A package-private one is not accessible from this loader.
+        owner.interfaces.clear();
     }
 
     ChangedPulsar remove() {

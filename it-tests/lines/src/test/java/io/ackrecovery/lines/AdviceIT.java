@@ -217,8 +217,8 @@ class AdviceIT {
         Pause.until(() -> recovery.await("backing_off").get("skippable").asBoolean());
 
         assertThat(shell.paste("pulsar-admin ack-recovery diagnose " + topic))
-                .contains("ID1,ID2")
-                .doesNotContain("--unavailable");
+                .contains("The cause is not known")
+                .doesNotContain("--unavailable", "repair");
         String skip = "pulsar-admin ack-recovery skip --unavailable --topic " + topic + " --subscription sub --yes";
 
         assertThat(shell.paste(skip.replace(" --yes", ""))).contains("not known to be lost", "Nothing was skipped");

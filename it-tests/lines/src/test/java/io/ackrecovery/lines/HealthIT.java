@@ -199,7 +199,9 @@ class HealthIT {
             coordinators.unload(0);
             coordinators.connect(0);
 
-            assertThat(awaitFinding("storage_unavailable", 1).toString()).contains(topic, "Start the bookies");
+            assertThat(awaitFinding("storage_unavailable", 1).toString())
+                    .contains(topic, "The cause is not known")
+                    .doesNotContain("Start the bookies", "repair");
             awaitFinding("coordinator_recovering", 1);
             awaitInHealthyTopic("coordinator_recovering");
         } finally {

@@ -58,10 +58,25 @@ class CausesTest {
     }
 
     @Test
-    void textIsTruncated() {
-        assertThat(Causes.text(new RuntimeException("x".repeat(10_000))))
+    void aLongTextKeepsBothEnds() {
+        assertThat(Causes.text(new RuntimeException("first " + "x".repeat(10_000) + " last")))
                 .hasSize(Causes.MAX_TEXT)
-                .endsWith("x...");
+                .startsWith("RuntimeException: first x")
+                .contains("x...x")
+                .endsWith("x last");
+    }
+
+    @Test
+    void theInnermostMessageIsAddedOnce() {
+        Throwable middle = new RuntimeException("middle", inner);
+
+        assertThat(Causes.textWithInnermost(new CompletionException(new RuntimeException("outer", middle))))
+                .isEqualTo("RuntimeException: outer: IllegalStateException: broken");
+        assertThat(Causes.textWithInnermost(new RuntimeException(inner))).containsOnlyOnce("broken");
+        assertThat(Causes.textWithInnermost(new RuntimeException("x".repeat(10_000), middle)))
+                .hasSize(2 * Causes.MAX_TEXT)
+                .endsWith("broken");
+        assertThat(Causes.textWithInnermost(new Hostile())).isEqualTo("Hostile: (getMessage() failed)");
     }
 
     @Test

@@ -18,6 +18,7 @@ public final class Meter {
     private long size = -1;
     private LogPosition first;
     private LogPosition end;
+    private boolean hasReadEnd;
     private long entries;
     private final Set<Long> missingLedgers = new HashSet<>();
     private long bytes;
@@ -46,6 +47,8 @@ public final class Meter {
 
     synchronized void read(LogBatch batch) {
         entries += batch.entries().size();
+        hasReadEnd |=
+                batch.entries().stream().anyMatch(entry -> entry.position().equals(end));
         bytes += batch.entries().stream()
                 .mapToLong(entry -> entry.payload().length)
                 .sum();
@@ -65,6 +68,11 @@ public final class Meter {
     /** Last entry to replay; null if the log was not opened. */
     public synchronized LogPosition end() {
         return end;
+    }
+
+    /** Whether a read has returned the entry at {@link #end}. */
+    public synchronized boolean hasReadEnd() {
+        return hasReadEnd;
     }
 
     /** How many of the replay's gaps are {@link PendingAckLog#missingLedgers}. */

@@ -47,6 +47,7 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
     private final LocalFacts local;
     private final LocalSummary summary;
     private final LocalStorage storage;
+    private final StuckConnections connections;
     private final SnapshotScans scans = new SnapshotScans();
     private final Semaphore running = new Semaphore(MAX_RUNNING);
 
@@ -80,6 +81,8 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
                 broker, node, unfinished, new TransactionLookup(broker, settings, node.previews(), thread), loads);
         summary =
                 new LocalSummary(broker, node, unfinished, lastCheck, ready -> skips.any(settings, ready), own, thread);
+        connections = StuckConnections.of(
+                broker::getBookKeeperClient, task -> newThread(task).start());
         storage = new LocalStorage(local.checks(), loads, Ticker.system(), thread);
     }
 
@@ -139,8 +142,13 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
 
     @Override
     public CompletionStage<?> brokerFacts(boolean onlyCoordinators) {
-        CompletableFuture<BrokerFacts> facts =
-                run(() -> summary.collect(onlyCoordinators, clock.millis())).thenCompose(local.checks()::withCopies);
+        CompletableFuture<BrokerFacts> facts = run(() -> summary.collect(onlyCoordinators, clock.millis()))
+                .thenCompose(local.checks()::withCopies)
+                .thenCombine(
+                        run(connections::find),
+                        (found, bookies) -> bookies.isEmpty()
+                                ? found
+                                : found.with(new BrokerFacts.Stuck(broker.getBrokerId(), bookies)));
         return onlyCoordinators ? facts : facts.thenCombine(run(storage::collect), BrokerFacts::with);
     }
 

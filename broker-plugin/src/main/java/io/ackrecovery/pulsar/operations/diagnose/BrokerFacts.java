@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param storage null if only the coordinators were requested
  * @param outsideCluster the id of this broker if it has clustering enabled and is in no cluster; otherwise null
  * @param certificate null without TLS in the cluster
+ * @param stuck null unless {@link StuckConnections} has found any
  */
 record BrokerFacts(
         List<RecoveryFacts> coordinators,
@@ -25,7 +26,8 @@ record BrokerFacts(
         @Nullable StorageFacts storage,
         List<Full> full,
         @Nullable String outsideCluster,
-        @Nullable Certificate certificate) {
+        @Nullable Certificate certificate,
+        @Nullable Stuck stuck) {
 
     BrokerFacts(
             List<RecoveryFacts> coordinators,
@@ -34,7 +36,7 @@ record BrokerFacts(
             Transactions transactions,
             List<String> bypassedGuards,
             List<Full> full) {
-        this(coordinators, groups, recoveries, transactions, bypassedGuards, null, full, null, null);
+        this(coordinators, groups, recoveries, transactions, bypassedGuards, null, full, null, null, null);
     }
 
     BrokerFacts with(StorageFacts found) {
@@ -47,7 +49,8 @@ record BrokerFacts(
                 found,
                 full,
                 outsideCluster,
-                certificate);
+                certificate,
+                stuck);
     }
 
     BrokerFacts with(List<RecoveryFacts> ofCoordinators, List<RecoveryGroup> others) {
@@ -60,8 +63,26 @@ record BrokerFacts(
                 storage,
                 full,
                 outsideCluster,
-                certificate);
+                certificate,
+                stuck);
     }
+
+    BrokerFacts with(Stuck found) {
+        return new BrokerFacts(
+                coordinators,
+                groups,
+                recoveries,
+                transactions,
+                bypassedGuards,
+                storage,
+                full,
+                outsideCluster,
+                certificate,
+                found);
+    }
+
+    /** A broker, and the running bookies to which it no longer connects. */
+    record Stuck(String broker, List<String> bookies) {}
 
     /** The cluster certificate of a broker. The time is in milliseconds since 1970. */
     record Certificate(String broker, String subject, long expiresAt, boolean isAuthority) {

@@ -128,14 +128,14 @@ record BrokerSources(
 
     @Override
     public CompletableFuture<BookieFacts> bookies() {
-        return fromMetadata(() -> BookieFacts.of(broker));
+        return fromMetadata(() -> BookieFacts.withRacks(broker));
     }
 
     /** Asks all brokers and the metadata store at the same time. Never fails. */
     CompletableFuture<ClusterFacts> cluster(boolean onlyCoordinators) {
         CompletionStage<Gathered> answers =
                 brokers.askAll(count -> DiagnosisRequests.aboutBroker(onlyCoordinators, caller));
-        CompletableFuture<Optional<BookieFacts>> bookies = orEmpty(fromMetadata(() -> BookieFacts.of(broker)));
+        CompletableFuture<Optional<BookieFacts>> bookies = orEmpty(fromMetadata(() -> BookieFacts.withRacks(broker)));
         return orEmpty(partitions(Investigation.COORDINATORS).thenApply(List::size))
                 .thenCompose(coordinators -> bookies.thenCombineAsync(
                         answers, (listed, gathered) -> ClusterFacts.of(gathered, listed, coordinators), thread))

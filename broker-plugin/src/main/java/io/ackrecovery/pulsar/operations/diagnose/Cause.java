@@ -10,6 +10,7 @@ enum Cause {
     SNAPSHOT_UNREADABLE(
             "Consumers of {} can be blocked at its next load.", "docs/operations.md#a-snapshot-stays-unavailable"),
     STORAGE_UNAVAILABLE("Consumers of {} are blocked.", "docs/operations.md#a-ledger-stays-unavailable"),
+    POLICIES_UNRESOLVED("Consumers of {} are blocked.", "docs/operations.md#a-policy-cannot-be-resolved"),
     RECOVERING("Consumers of {} are blocked.", "docs/operations.md#ackrecoverylong"),
     MESSAGES_LOST("Consumers of {} are blocked.", "docs/diagnose.md#unreadable-entries"),
     MESSAGES_UNAVAILABLE("Consumers of {} are blocked.", "docs/diagnose.md#unreadable-entries"),
@@ -45,6 +46,11 @@ enum Cause {
     TOO_FEW_BOOKIES(
             "Sends and loads hang or fail, except in namespaces with a smaller ensemble.",
             "docs/lost-disk.md#without-a-spare-bookie"),
+    TOO_FEW_RACKS(
+            "Sends and loads hang or fail as soon as they need a new ledger.", "docs/operations.md#racks-are-missing"),
+    CONNECTION_STUCK(
+            "Reads, sends and loads on {a broker|some brokers} can hang.",
+            "docs/operations.md#a-broker-no-longer-connects-to-a-bookie"),
     COORDINATORS_NOT_INITIALISED("No client with transactions can start.", "docs/diagnose.md#the-pulsar-cluster"),
     COORDINATOR_STOPPED(
             "No client with transactions can start, and running ones can fail.",

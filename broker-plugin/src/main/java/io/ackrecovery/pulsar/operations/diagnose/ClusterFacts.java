@@ -6,6 +6,7 @@ import io.ackrecovery.operations.bookies.CopyFacts;
 import io.ackrecovery.operations.bookies.EmptiedBookies;
 import io.ackrecovery.store.internal.CleanUp;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -69,6 +70,13 @@ record ClusterFacts(
 
     List<String> bookiesDown() {
         return bookies.map(BookieFacts::down).orElse(List.of());
+    }
+
+    List<BrokerFacts.Stuck> stuck() {
+        return brokers.stream()
+                .flatMap(broker -> Stream.ofNullable(broker.stuck()))
+                .sorted(Comparator.comparing(BrokerFacts.Stuck::broker))
+                .toList();
     }
 
     Stream<StorageFacts> storage() {

@@ -43,6 +43,9 @@ record ClusterFindings(ClusterFacts seen) {
             found.add(missingBrokers());
         }
         seen.bookies().ifPresent(bookies -> found.addAll(bookies(bookies)));
+        if (!seen.stuck().isEmpty()) {
+            found.add(stuckConnections(seen.stuck()));
+        }
         if (seen.emptied().ledgers() > 0) {
             found.add(emptiedBookies());
         }
@@ -80,6 +83,21 @@ record ClusterFindings(ClusterFacts seen) {
         bypassedGuards().ifPresent(found::add);
         found.addAll(new MembershipFindings(seen, Instant.ofEpochMilli(now)).all());
         return found;
+    }
+
+    private static Draft stuckConnections(List<BrokerFacts.Stuck> brokers) {
+        Draft draft = new Draft(
+                        Cause.CONNECTION_STUCK,
+                        count(brokers.size(), "broker no longer connects", "brokers no longer connect")
+                                + " to bookies that accept connections.")
+                .inCluster(brokers.size());
+        brokers.stream()
+                .limit(MAX_EXAMPLES)
+                .forEach(each -> draft.detail("Broker " + each.broker() + ": " + Draft.list(each.bookies()) + "."));
+        more(draft, brokers.size());
+        return draft.detail("BookKeeper's client does not try again after it has found no free file descriptor.")
+                .lasts()
+                .step(BookieEvidence.toRestart(brokers));
     }
 
     private Draft emptiedBookies() {
@@ -167,6 +185,14 @@ record ClusterFindings(ClusterFacts seen) {
         if (bookies.writable() < bookies.needed()) {
             found.add(tooFewBookies(bookies));
         }
+        if (bookies.lacksRacks()) {
+            found.add(
+                    bookies.explainRacks(
+                            new Draft(Cause.TOO_FEW_RACKS, BookieFacts.RACKS_LACKING)
+                                    .inCluster(1)
+                                    .detail(
+                                            "With bookkeeperClientEnforceMinNumRacksPerWriteQuorum, a bookie without a rack gets no ledger.")));
+        }
         return found;
     }
 
@@ -198,6 +224,8 @@ record ClusterFindings(ClusterFacts seen) {
         Cause cause = Cause.RECOVERING;
         if (group.stopped()) {
             cause = Cause.RECOVERY_STOPPED;
+        } else if (group.lacksPolicies()) {
+            cause = Cause.POLICIES_UNRESOLVED;
         } else if (group.problem() == Problem.UNAVAILABLE) {
             cause = Cause.STORAGE_UNAVAILABLE;
         } else if (group.problem() == Problem.SNAPSHOT_UNAVAILABLE) {
@@ -217,6 +245,9 @@ record ClusterFindings(ClusterFacts seen) {
         }
         String stopped = isOne ? " has stopped: " : " have stopped: ";
         String retrying = isOne ? " keeps retrying: " : " keep retrying: ";
+        if (group.lacksPolicies()) {
+            return retrying + RecoveryFindings.POLICIES_LACKING;
+        }
         return (group.stopped() ? stopped : retrying)
                 + switch (problem) {
                     case LOST -> "entries of the log are lost.";

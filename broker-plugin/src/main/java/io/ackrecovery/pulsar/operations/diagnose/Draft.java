@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class Draft {
 
     private static final int MAX_NAMED = 10;
+    private static final String END_UNKNOWN = "It is not known whether this ends by itself.";
     private static final Pattern NUMBER = Pattern.compile("\\{([^|}]+)\\|([^}]+)}");
 
     final Cause cause;
@@ -34,6 +35,7 @@ final class Draft {
     private final String summary;
     private final Set<String> topics = new LinkedHashSet<>();
     private final List<Paragraph> details = new ArrayList<>();
+    private final List<CopyFacts> ledgers = new ArrayList<>();
     private final Set<Diagnosis.Step> steps = new LinkedHashSet<>();
     private final Set<Diagnosis.Step> inherited = new HashSet<>();
     private String effect;
@@ -47,7 +49,7 @@ final class Draft {
     private @Nullable Long endsAt;
     private @Nullable Integer inCluster;
     private @Nullable Long unacknowledged;
-    private String end = "It is not known whether this ends by itself.";
+    private String end = END_UNKNOWN;
 
     /** @param summary the cause, as a sentence */
     Draft(Cause cause, String summary) {
@@ -138,6 +140,7 @@ final class Draft {
     Draft copies(@Nullable CopyFacts copies) {
         if (copies != null && !copies.wasDeleted()) {
             suspects.addAll(copies.suspects());
+            ledgers.add(copies);
             detail("Bookies of ledger " + copies.ledger() + ": " + list(copies.answers()) + ".");
         }
         return this;
@@ -157,6 +160,7 @@ final class Draft {
     Draft because(Draft deeper) {
         suspects.addAll(deeper.suspects);
         detail(deeper.summary);
+        ledgers.addAll(deeper.ledgers);
         details.addAll(deeper.details);
         steps.addAll(deeper.steps);
         inherited.addAll(deeper.steps);
@@ -164,6 +168,26 @@ final class Draft {
         if (!Boolean.FALSE.equals(endsByItself)) {
             endsByItself = deeper.endsByItself;
             end = deeper.end;
+        }
+        return this;
+    }
+
+    /** Takes out the steps for bookies that the evidence does not support. Call this last. */
+    Draft checkedAgainst(BookieEvidence ofAll) {
+        BookieEvidence evidence = ofAll.narrowedTo(ledgers);
+        Diagnosis.Step start = AdviceViews.step(BookieAdvice.START);
+        if (steps.contains(start) && !evidence.hasSuspects() && Boolean.TRUE.equals(endsByItself)) {
+            endsByItself = null;
+            end = END_UNKNOWN;
+        }
+        for (Set<Diagnosis.Step> each : List.of(steps, inherited)) {
+            List<Diagnosis.Step> supported = each.stream()
+                    .filter(step -> evidence.hasSuspects() || !step.equals(AdviceViews.step(BookieAdvice.REPAIR)))
+                    .flatMap(step ->
+                            step.equals(start) ? evidence.toStart().map(AdviceViews::step).stream() : Stream.of(step))
+                    .toList();
+            each.clear();
+            each.addAll(supported);
         }
         return this;
     }

@@ -50,13 +50,14 @@ record Explainer(Observations seen, long now) {
                     + " findings are shown; name a partition or a subscription.");
         }
         Advice.Step repair = repair(drafts, cluster);
+        BookieEvidence bookies = BookieEvidence.of(cluster, seen, drafts);
         Set<Diagnosis.Step> printed = new HashSet<>();
         List<Diagnosis.Finding> findings = new ArrayList<>();
         for (Draft draft : merged.values().stream()
                 .sorted(Comparator.comparing(each -> each.cause))
                 .limit(MAX_LISTED)
                 .toList()) {
-            findings.add(draft.finish(seen.topic(), now, printed, repair));
+            findings.add(draft.checkedAgainst(bookies).finish(seen.topic(), now, printed, repair));
         }
         Set<String> explained = seen.coordinators().stream()
                 .filter(each -> lacksConsumers
@@ -66,7 +67,8 @@ record Explainer(Observations seen, long now) {
         new ClusterFindings(cluster)
                 .shared(coordinator -> !explained.contains(coordinator.log())).stream()
                         .map(draft -> seen.isForTenant() ? draft.forTenant() : draft)
-                        .forEach(draft -> findings.add(draft.finish(seen.topic(), now, printed, repair)));
+                        .forEach(draft ->
+                                findings.add(draft.checkedAgainst(bookies).finish(seen.topic(), now, printed, repair)));
         return new Diagnosis(
                 seen.topic(), seen.subscription(), Draft.time(now), findings, new Coverage(seen).checked(), incomplete);
     }

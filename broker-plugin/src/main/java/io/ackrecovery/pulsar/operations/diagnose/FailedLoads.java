@@ -1,22 +1,23 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.operations.bookies.CopyFacts;
+import io.ackrecovery.pulsar.operations.diagnose.LoadEvents.Checked;
 import io.ackrecovery.pulsar.operations.diagnose.LoadEvents.Failed;
 import io.ackrecovery.pulsar.operations.diagnose.StorageFacts.Symptom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.apache.pulsar.broker.PulsarService;
+import java.util.function.Supplier;
 import org.apache.pulsar.common.naming.TopicName;
 
 /** Finds out why the last load of a topic has failed, and whether it would fail again. Thread-safe. */
 record FailedLoads(LoadEvents events) {
     private static final int MAX_CHECKED = 8;
-    private static final int REPEATED = 3;
 
     /** A client retries at least once a minute. */
     static final Duration RECENT = Duration.ofSeconds(70);
@@ -42,14 +43,37 @@ record FailedLoads(LoadEvents events) {
         return Stages.forEach(
                         events.latest(MAX_CHECKED),
                         MAX_CHECKED,
-                        load -> obstacle(load.topic(), checks)
-                                .thenCompose(obstacle -> (obstacle.isPresent()
-                                                ? completedFuture(true)
-                                                : keepsFailing(load, checks.broker()))
-                                        .thenApply(lasts -> Optional.of(new Symptom(
-                                                        load.topic(), load.error(), 1, obstacle.orElse(null)))
-                                                .filter(any -> lasts))))
+                        load -> symptom(
+                                load,
+                                obstacle(load.topic(), checks),
+                                () -> checks.broker()
+                                        .getBrokerService()
+                                        .isTopicNsOwnedByBrokerAsync(TopicName.get(load.topic()))))
                 .thenApply(found -> found.stream().flatMap(Optional::stream).toList());
+    }
+
+    /** Fails with the search for an obstacle, unless the load keeps failing: that is a symptom without any cause. */
+    CompletableFuture<Optional<Symptom>> symptom(
+            Failed load,
+            CompletableFuture<Optional<CopyFacts>> obstacle,
+            Supplier<CompletableFuture<Boolean>> isOwned) {
+        boolean isRecent = events.millisSince(load) <= RECENT.toMillis();
+        return obstacle.thenApply(found -> {
+                    boolean isOver = found.isEmpty() && (!isRecent || load.checked() == Checked.EXPLAINED);
+                    if (found.isPresent() || isOver) {
+                        events.set(load, isOver ? Checked.OVER : Checked.EXPLAINED);
+                    }
+                    return found.isPresent() || (!isOver && load.isRepeated())
+                            ? Optional.of(new Symptom(load.topic(), load.error(), 1, found.orElse(null)))
+                            : Optional.<Symptom>empty();
+                })
+                .exceptionallyCompose(unknown -> isRecent && load.isRepeated()
+                        ? completedFuture(Optional.of(new Symptom(load.topic(), load.error(), 1, null)))
+                        : failedFuture(unknown))
+                .thenCompose(
+                        found -> found.filter(each -> each.copies() == null).isEmpty()
+                                ? completedFuture(found)
+                                : isOwned.get().thenApply(isHere -> found.filter(any -> isHere)));
     }
 
     private static CompletableFuture<Optional<CopyFacts>> obstacle(String topic, LedgerChecks checks) {
@@ -57,16 +81,5 @@ record FailedLoads(LoadEvents events) {
                 .thenCompose(found -> found.isPresent()
                         ? completedFuture(found)
                         : checks.obstacleToDeduplication(topic).exceptionally(unknown -> Optional.empty()));
-    }
-
-    /** For a failure that no ledger explains now. */
-    private CompletableFuture<Boolean> keepsFailing(Failed load, PulsarService broker) {
-        if (load.inStorage() || events.millisSince(load) > RECENT.toMillis()) {
-            events.setOver(load);
-            return completedFuture(false);
-        }
-        return load.times() < REPEATED && !LoadEvents.isRefusal(load.error())
-                ? completedFuture(false)
-                : broker.getBrokerService().isTopicNsOwnedByBrokerAsync(TopicName.get(load.topic()));
     }
 }

@@ -101,6 +101,7 @@ record LedgerChecks(PulsarService broker, TransactionLookup transactions, Unfini
         List<RecoveryFacts> asked = recoveries.stream()
                 .filter(each -> each.failure() != null
                         && each.failure().tieredStorage() == null
+                        && !each.failure().inPolicies()
                         && Set.of(Problem.LOST, Problem.UNAVAILABLE)
                                 .contains(each.failure().problem()))
                 .limit(max)

@@ -3,12 +3,12 @@ package io.ackrecovery.pulsar.operations.diagnose;
 import io.ackrecovery.pulsar.runtime.Clocks;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.bookkeeper.client.api.BKException;
 import org.apache.bookkeeper.mledger.ManagedLedgerException.ManagedLedgerNotFoundException;
-import org.apache.pulsar.broker.service.BrokerServiceException.PersistenceException;
 import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotReadyException;
 import org.apache.pulsar.broker.service.BrokerServiceException.TopicMigratedException;
 import org.apache.pulsar.broker.service.TopicEventsListener;
@@ -20,8 +20,25 @@ final class LoadEvents implements TopicEventsListener {
 
     private static final Duration KEPT = Duration.ofHours(1);
 
-    /** @param isOver whether a check has found no reason why it would happen again */
-    record Failed(String topic, String error, boolean inStorage, int times, Clocks.Moment at, boolean isOver) {}
+    private static final int REPEATED = 3;
+
+    /** What the checks of a failure have found. The next failure is {@link #NEW} again. */
+    enum Checked {
+        NEW,
+        /** A ledger has explained it. */
+        EXPLAINED,
+        /** No reason is known why it would happen again. */
+        OVER
+    }
+
+    /** @param times the failures since the last successful load */
+    record Failed(String topic, String error, int times, Clocks.Moment at, Checked checked) {
+
+        /** A refusal needs no second failure to last. */
+        boolean isRepeated() {
+            return times >= REPEATED || isRefusal(error);
+        }
+    }
 
     /** Pulsar keeps only the text of BookKeeper's error. Unlike an outage, a refusal shows in no check of the bookies. */
     static boolean isRefusal(String error) {
@@ -58,20 +75,22 @@ final class LoadEvents implements TopicEventsListener {
                 topic,
                 new Failed(
                         topic,
-                        Causes.text(cause),
-                        cause instanceof PersistenceException && !isRefusal(Causes.text(cause)),
+                        Causes.textWithInnermost(cause),
                         earlier == null ? 1 : earlier.times() + 1,
                         clocks.now(),
-                        false));
+                        Checked.NEW));
         if (failed.size() > MAX_TOPICS) {
             failed.remove(failed.keySet().iterator().next());
         }
     }
 
+    /** Prefers repeated failures, so that single ones of other topics cannot hide them. */
     synchronized List<Failed> latest(int max) {
         failed.values().removeIf(each -> millisSince(each) > KEPT.toMillis());
-        List<Failed> open =
-                failed.values().stream().filter(each -> !each.isOver()).toList();
+        List<Failed> open = failed.values().stream()
+                .filter(each -> each.checked() != Checked.OVER)
+                .sorted(Comparator.comparing(Failed::isRepeated))
+                .toList();
         return open.subList(Math.max(0, open.size() - max), open.size());
     }
 
@@ -88,8 +107,7 @@ final class LoadEvents implements TopicEventsListener {
         return failed.get(topic);
     }
 
-    synchronized void setOver(Failed load) {
-        failed.replace(
-                load.topic(), load, new Failed(load.topic(), load.error(), load.inStorage(), 0, load.at(), true));
+    synchronized void set(Failed load, Checked checked) {
+        failed.replace(load.topic(), load, new Failed(load.topic(), load.error(), load.times(), load.at(), checked));
     }
 }

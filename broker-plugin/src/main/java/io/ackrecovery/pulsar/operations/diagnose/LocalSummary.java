@@ -77,7 +77,8 @@ record LocalSummary(
                                         .filter(peers -> peers.place().isEmpty())
                                         .map(peers -> node.name())
                                         .orElse(null),
-                                certificate().orElse(null)),
+                                certificate().orElse(null),
+                                null),
                         thread);
     }
 

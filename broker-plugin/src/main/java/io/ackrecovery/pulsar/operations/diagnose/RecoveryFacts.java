@@ -38,6 +38,7 @@ record RecoveryFacts(
      * @param bookies the bookies that store the unavailable entries, if known
      * @param copies null if the bookies were not asked
      * @param tieredStorage null unless the read of an offloaded ledger has failed
+     * @param inPolicies whether the lookup of the log's policies has failed
      */
     record Failure(
             Problem problem,
@@ -46,9 +47,10 @@ record RecoveryFacts(
             List<String> bookies,
             boolean skippable,
             @Nullable CopyFacts copies,
-            @Nullable String tieredStorage) {
+            @Nullable String tieredStorage,
+            boolean inPolicies) {
         Failure(Problem problem, String text, @Nullable Long ledger, List<String> bookies, boolean skippable) {
-            this(problem, text, ledger, bookies, skippable, null, null);
+            this(problem, text, ledger, bookies, skippable, null, null, false);
         }
 
         boolean lacksBookies() {
@@ -58,6 +60,11 @@ record RecoveryFacts(
         Disks disks() {
             return copies == null && !bookies.isEmpty() ? Disks.KNOWN : Disks.of(copies);
         }
+    }
+
+    /** A ledger that cannot be created for the topic with the policies is the deeper cause. */
+    boolean lacksPolicies() {
+        return phase != RecoveryPhase.STOPPED && failure != null && failure.inPolicies && !failure.lacksBookies();
     }
 
     boolean waitsForOwner() {
@@ -89,7 +96,8 @@ record RecoveryFacts(
                                 failure.bookies,
                                 failure.skippable,
                                 copies,
-                                failure.tieredStorage),
+                                failure.tieredStorage,
+                                failure.inPolicies),
                         servesConsumers);
     }
 }

@@ -7,6 +7,7 @@ import io.ackrecovery.operations.advice.BookieAdvice;
 import io.ackrecovery.operations.advice.BookieAdvice.Disks;
 import io.ackrecovery.operations.advice.FailureAdvice;
 import io.ackrecovery.operations.advice.NewLedgerAdvice;
+import io.ackrecovery.operations.advice.PolicyAdvice;
 import io.ackrecovery.operations.advice.Problem;
 import io.ackrecovery.operations.advice.SnapshotAdvice;
 import io.ackrecovery.operations.advice.TieredStorageAdvice;
@@ -21,7 +22,9 @@ import org.apache.pulsar.common.naming.TopicName;
 record RecoveryFindings(Observations seen, long now) {
 
     static final String CALL_RETURNS = "when the call into Pulsar returns";
-    static final String LEDGER_POSSIBLE = "at the next attempt after enough bookies are writable";
+    static final String LEDGER_POSSIBLE = "at the next attempt at which a ledger can be created";
+    static final String POLICIES_RESOLVED = "at the next attempt at which Pulsar can resolve the policies";
+    static final String POLICIES_LACKING = "Pulsar cannot resolve the policies of the log.";
     static final String ONLY_TRANSACTIONS =
             "Transactions that acknowledge messages of {} wait, but consumers get messages.";
 
@@ -59,7 +62,9 @@ record RecoveryFindings(Observations seen, long now) {
                 : recovery.phase() == RecoveryPhase.STOPPED
                         ? stopped(subject, recovery, failure)
                         : retrying(subject, recovery, failure);
-        draft.section(section(recovery));
+        if (failure == null || !failure.lacksBookies()) {
+            draft.section(section(recovery));
+        }
         if (LogKind.of(recovery.log()) == LogKind.COORDINATOR) {
             draft.effect(Cause.COORDINATOR_STOPPED.effect);
         } else if (recovery.servesConsumers()) {
@@ -77,6 +82,9 @@ record RecoveryFindings(Observations seen, long now) {
         Failure failure = recovery.failure();
         if (failure == null) {
             return Cause.RECOVERING.section;
+        }
+        if (recovery.lacksPolicies()) {
+            return Cause.POLICIES_UNRESOLVED.section;
         }
         return failure.lacksBookies()
                 ? NewLedgerAdvice.SECTION
@@ -141,6 +149,12 @@ record RecoveryFindings(Observations seen, long now) {
                     .detail(failure.text())
                     .steps(advice(recovery, failure, seen.cleanUp()));
         }
+        if (recovery.lacksPolicies()) {
+            return new Draft(Cause.POLICIES_UNRESOLVED, subject + " keeps retrying: " + POLICIES_LACKING)
+                    .detail(failure.text())
+                    .ends(POLICIES_RESOLVED, null)
+                    .steps(advice(recovery, failure, seen.cleanUp()));
+        }
         if (failure.lacksBookies()) {
             return new TopicFindings(seen)
                     .withLackOfBookies(new Draft(
@@ -171,6 +185,9 @@ record RecoveryFindings(Observations seen, long now) {
     static Advice advice(RecoveryFacts recovery, Failure failure, CleanUp cleanUp) {
         Advice.Log log = Advice.Log.of(
                 recovery.log(), recovery.topic().isEmpty() ? null : recovery.topic(), recovery.subscription());
+        if (recovery.lacksPolicies()) {
+            return PolicyAdvice.of(log, failure.text());
+        }
         FailureAdvice.Known known = new FailureAdvice.Known(
                 recovery.phase() != RecoveryPhase.STOPPED,
                 failure.skippable(),

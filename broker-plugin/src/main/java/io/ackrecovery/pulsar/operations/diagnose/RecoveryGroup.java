@@ -33,6 +33,7 @@ record RecoveryGroup(
             .thenComparing(RecoveryGroup::concernsTieredStorage)
             .thenComparing(RecoveryGroup::waitsForOwner)
             .thenComparing(RecoveryGroup::lacksBookies)
+            .thenComparing(RecoveryGroup::lacksPolicies)
             .thenComparing(RecoveryGroup::servesConsumers);
 
     static RecoveryGroup of(RecoveryFacts recovery) {
@@ -64,6 +65,10 @@ record RecoveryGroup(
     boolean lacksBookies() {
         return examples.stream()
                 .allMatch(each -> each.failure() != null && each.failure().lacksBookies());
+    }
+
+    boolean lacksPolicies() {
+        return examples.stream().allMatch(RecoveryFacts::lacksPolicies);
     }
 
     boolean servesConsumers() {

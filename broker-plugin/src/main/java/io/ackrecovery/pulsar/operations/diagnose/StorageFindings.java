@@ -7,6 +7,7 @@ import io.ackrecovery.operations.advice.Advice;
 import io.ackrecovery.operations.advice.BookieAdvice;
 import io.ackrecovery.operations.advice.BookieAdvice.Disks;
 import io.ackrecovery.operations.advice.CursorAdvice;
+import io.ackrecovery.operations.advice.NewLedgerAdvice;
 import io.ackrecovery.operations.advice.Problem;
 import io.ackrecovery.operations.advice.SnapshotAdvice;
 import io.ackrecovery.operations.advice.TopicAdvice;
@@ -71,7 +72,7 @@ record StorageFindings(ClusterFacts seen) {
                 .toList();
     }
 
-    private static Optional<Draft> finding(
+    private Optional<Draft> finding(
             Cause cause, List<Symptom> symptoms, String one, String many, Function<String, Advice> withoutBookies) {
         if (symptoms.isEmpty()) {
             return Optional.empty();
@@ -87,6 +88,16 @@ record StorageFindings(ClusterFacts seen) {
             return Optional.of(draft.lasts()
                     .section(Advice.sectionOf(Problem.REFUSED, false))
                     .step(TopicAdvice.forRefusedLoad()));
+        }
+        if (symptoms.get(0).copies() == null
+                && BookieFacts.isLackOfBookies(symptoms.get(0).text())) {
+            return Optional.of(seen.bookies()
+                    .orElse(BookieFacts.UNKNOWN)
+                    .explainLack(draft.section(NewLedgerAdvice.SECTION))
+                    .step(Advice.toDiagnose(symptoms.get(0).topic())));
+        }
+        if (cause == Cause.LOAD_FAILING && symptoms.get(0).copies() == null) {
+            draft.detail(TopicFindings.UNEXPLAINED);
         }
         Disks disks = Disks.of(symptoms.get(0).copies());
         return Optional.of(draft.steps(

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 /** The findings about a topic that is not served, and about its owner. */
 record TopicFindings(Observations seen) {
 
+    static final String UNEXPLAINED = "No unreadable ledger was found, so no more than this error is known.";
+
     Draft unexamined(TopicFacts partition) {
         return unexamined("the topic", partition.owner())
                 .in(partition.topic(), null)
@@ -60,7 +62,6 @@ record TopicFindings(Observations seen) {
         if (recentError.filter(BookieFacts::isLackOfBookies).isPresent()) {
             return withLackOfBookies(withError(
                             Cause.LOAD_FAILING, "The last load of the topic could not create a ledger.", failed))
-                    .section(NewLedgerAdvice.SECTION)
                     .step(advice(partition).toLoad());
         }
         if (recentError.filter(LoadEvents::isRefusal).isPresent()) {
@@ -101,6 +102,7 @@ record TopicFindings(Observations seen) {
     private static Draft notLoaded(Optional<TopicDamage> failed, long now) {
         return failed.isPresent() && now - failed.get().at() <= FailedLoads.RECENT.toMillis()
                 ? withError(Cause.LOAD_FAILING, "The last load of the topic has failed.", failed)
+                        .detail(UNEXPLAINED)
                 : withError(Cause.NOT_LOADED, "No broker has loaded the topic.", failed)
                         .detail("Not checked: whether clients are waiting. They can time out if the namespace's topic"
                                 + " __change_events or its schema cannot be read.");
@@ -166,6 +168,7 @@ record TopicFindings(Observations seen) {
     }
 
     Draft withLackOfBookies(Draft draft) {
+        draft.section(NewLedgerAdvice.SECTION);
         return seen.isForTenant()
                 ? draft.step(Advice.toAskAnOperator())
                 : seen.bookies().explainLack(draft);

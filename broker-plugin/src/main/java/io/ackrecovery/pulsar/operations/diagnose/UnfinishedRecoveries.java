@@ -8,6 +8,7 @@ import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.internal.offload.TieredStorage;
 import io.ackrecovery.operations.advice.Problem;
 import io.ackrecovery.pulsar.logs.LastSteps;
+import io.ackrecovery.pulsar.logs.PolicyLookupFailed;
 import io.ackrecovery.pulsar.runtime.Clocks;
 import io.ackrecovery.store.replay.ReplayTargetBusy;
 import io.ackrecovery.store.replay.ReplayTargetFailed;
@@ -131,14 +132,15 @@ public final class UnfinishedRecoveries implements RecoveryObserver {
                 gap == null && status.skippable() && LogKind.of(status.id()) == LogKind.TRANSACTION_BUFFER;
         return new RecoveryFacts.Failure(
                 awaitsSnapshot ? Problem.SNAPSHOT_UNAVAILABLE : problem(cause),
-                Causes.text(cause).replace("log " + LogKind.managedLedgerOf(status.id()) + ": ", ""),
+                Causes.textWithInnermost(cause).replace("log " + LogKind.managedLedgerOf(status.id()) + ": ", ""),
                 gap == null ? null : gap.first().ledgerId(),
                 cause instanceof LogUnavailable unavailable
                         ? unavailable.bookies().stream().sorted().toList()
                         : List.of(),
                 status.skippable(),
                 null,
-                TieredStorage.of(cause).orElse(null));
+                TieredStorage.of(cause).orElse(null),
+                cause.getCause() instanceof PolicyLookupFailed);
     }
 
     /** A broker reloads a log that has moved, so the advice for {@code MOVED} does not apply. */

@@ -165,10 +165,11 @@ class ClusterExplainerTest {
     @ParameterizedTest
     @EnumSource(Problem.class)
     void theStepsComeFromTheTable(Problem problem) {
+        bookies = Optional.of(new BookieFacts(2, List.of(), List.of("down:1"), 2));
         RecoveryFacts stopped = coordinator(0, RecoveryPhase.STOPPED, problem);
         add(QUIET, Stream.of(stopped));
 
-        assertThat(explain().findings().get(0).steps())
+        assertThat(explain().findings().get(1).steps())
                 .extracting(Step::text)
                 .isEqualTo(FailureAdvice.of(
                                 problem,
@@ -176,6 +177,7 @@ class ClusterExplainerTest {
                                 new FailureAdvice.Known(false, true, 7L, BookieAdvice.Disks.KNOWN, CleanUp.UNKNOWN))
                         .steps()
                         .stream()
+                        .map(step -> step.equals(BookieAdvice.REPAIR) ? BookieAdvice.toRepair(List.of("down:1")) : step)
                         .map(Advice.Step::text)
                         .toList());
     }

@@ -58,6 +58,9 @@ class DiagnosisOutputTest {
     private static final String ERROR = "cannot read ledger 52";
     private static final String NO_BOOKIES = BKException.getMessage(BKException.Code.NotEnoughBookiesException);
     private static final CopyFacts COPIES = new CopyFacts(52, new TreeMap<>(Map.of("bk1:3181", Reply.READ_ERROR)));
+    private static final BookieFacts SOUND = new BookieFacts(4, List.of(), List.of(), 2);
+    private static final BookieFacts WITHOUT_RACKS = new BookieFacts(4, List.of(), List.of(), 2, true);
+    private static final BrokerFacts.Stuck STUCK = new BrokerFacts.Stuck(OWNER.broker(), List.of("bk1:3181"));
     private static final long SINCE = NOW - 480_000;
     private static final long DAY = 86_400_000;
 
@@ -141,6 +144,74 @@ class DiagnosisOutputTest {
     }
 
     @Test
+    void missingRacksAreNoFullDisk() throws IOException {
+        around(WITHOUT_RACKS);
+
+        assertPrints("storage_unavailable-racks", loaded(List.of(withoutNewLedger(false)), List.of()));
+        assertPrints("load_failing-racks-in-cluster", failingInCluster(NO_BOOKIES));
+    }
+
+    @Test
+    void soundBookiesGetNoStep() throws IOException {
+        around(SOUND);
+
+        assertPrints("storage_unavailable-unknown", recovering(ACKS, RecoveryPhase.BACKING_OFF, Problem.UNAVAILABLE));
+        assertPrints("storage_unavailable-unknown-placement", loaded(List.of(withoutNewLedger(false)), List.of()));
+        assertPrints("load_failing-unknown-in-cluster", failingInCluster("the disk of ZooKeeper is full"));
+    }
+
+    @Test
+    void aBookieOfOtherDataGetsNoStep() {
+        RecoveryFacts silent = recovery(ACKS, RecoveryPhase.BACKING_OFF, Problem.UNAVAILABLE)
+                .with(new CopyFacts(52, new TreeMap<>(Map.of("bk1:3181", Reply.NONE))));
+
+        assertThat(sources.bookies.down()).containsExactly("bk2:3181");
+        assertThat(Json.tree(loaded(List.of(silent), List.of())).toString())
+                .contains("The cause is not known")
+                .doesNotContain("Start the bookies", "repair");
+    }
+
+    @Test
+    void aStuckConnectionNeedsARestart() throws IOException {
+        around(SOUND, broker(List.of(), List.of(), null, null).with(STUCK));
+
+        assertPrints("storage_unavailable-stuck", recovering(ACKS, RecoveryPhase.BACKING_OFF, Problem.UNAVAILABLE));
+        assertThat(Json.tree(sources.diagnoseAsTenant()).toString()).doesNotContain("bk1:3181", "restart");
+    }
+
+    @Test
+    void onlyAnOffloaderMakesTheOffloadPolicySuspect() throws IOException {
+        assertPrints("policies_unresolved-in-cluster", inCluster(withoutPolicies("the reader has timed out")));
+    }
+
+    private void around(BookieFacts bookies, BrokerFacts... brokers) {
+        sources.bookies = bookies;
+        sources.around = new ClusterFacts(List.of(brokers), new TreeMap<>(), Optional.of(bookies), Optional.of(2));
+    }
+
+    private Record failingInCluster(String error) {
+        List<StorageFacts.Symptom> loads = List.of(new StorageFacts.Symptom(TOPIC, error, 1, null));
+        return cluster(broker(List.of(), List.of(), null, null)
+                .with(new StorageFacts(loads, List.of(), List.of(), List.of(), List.of(), List.of())));
+    }
+
+    private static RecoveryFacts withoutPolicies(String error) {
+        return new RecoveryFacts(
+                ACKS,
+                TOPIC,
+                "billing",
+                RecoveryPhase.BACKING_OFF,
+                SINCE,
+                null,
+                0,
+                0,
+                null,
+                null,
+                new RecoveryFacts.Failure(Problem.UNAVAILABLE, error, null, List.of(), false, null, null, true),
+                true);
+    }
+
+    @Test
     void smallerQuorumsDoNotHelpWithoutAWritableBookie() throws IOException {
         assertPrints(
                 "too_few_bookies-none",
@@ -163,7 +234,8 @@ class DiagnosisOutputTest {
                         null,
                         List.of(),
                         null,
-                        authority)));
+                        authority,
+                        null)));
     }
 
     @Test
@@ -308,6 +380,10 @@ class DiagnosisOutputTest {
                 explain(sources.around.with(new EmptiedBookies(
                         List.of("bk1:3181"), List.of("bk1:3181"), 3, 0, List.of(), List.of(), null)));
             case TOO_FEW_BOOKIES -> metadata(new BookieFacts(1, List.of("bk1:3181"), List.of(), 2), 2);
+            case TOO_FEW_RACKS -> metadata(WITHOUT_RACKS, 2);
+            case CONNECTION_STUCK -> cluster(quiet.with(STUCK));
+            case POLICIES_UNRESOLVED ->
+                loaded(List.of(withoutPolicies("No offloader found for driver 's3'")), List.of());
             case COORDINATORS_NOT_INITIALISED -> metadata(new BookieFacts(2, List.of(), List.of(), 2), 0);
             case COORDINATOR_STOPPED ->
                 cluster(quiet.with(
@@ -424,7 +500,8 @@ class DiagnosisOutputTest {
                 null,
                 full,
                 outside,
-                expiry == null ? null : new BrokerFacts.Certificate(OWNER.broker(), "CN=node1", expiry, false));
+                expiry == null ? null : new BrokerFacts.Certificate(OWNER.broker(), "CN=node1", expiry, false),
+                null);
     }
 
     private Record cluster(BrokerFacts... brokers) {

@@ -15,6 +15,7 @@ import org.apache.bookkeeper.client.BKException;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.meta.LedgerManager;
+import org.apache.bookkeeper.proto.BookieClient;
 import org.apache.pulsar.broker.PulsarService;
 
 /** Intercepts the requests of BookKeeper clients to their metadata and bookies: counts them, and lets some of them fail. */
@@ -35,6 +36,7 @@ public final class BookKeeperTap {
             "addEntry", new Request(3, 5));
 
     private final BookKeeper client;
+    private final BookieClient untapped;
     private final Map<Long, AtomicInteger> lookups = new ConcurrentHashMap<>();
     private final Queue<String> created = new ConcurrentLinkedQueue<>();
     private final Queue<String> createdForEntries = new ConcurrentLinkedQueue<>();
@@ -49,6 +51,7 @@ public final class BookKeeperTap {
 
     private BookKeeperTap(BookKeeper client) {
         this.client = client;
+        untapped = client.getClientCtx().getBookieClient();
     }
 
     public static BookKeeperTap on(BookKeeper client) throws ReflectiveOperationException {
@@ -65,6 +68,12 @@ public final class BookKeeperTap {
             return answer instanceof CompletableFuture<?> created ? created.thenApply(tap::addCreated) : answer;
         });
         return tap;
+    }
+
+    /** Stops intercepting the first client's requests to bookies. Returns what sends them. */
+    public BookieClient untapBookies() throws ReflectiveOperationException {
+        Interception.setField(BookKeeper.class, "bookieClient", client, untapped);
+        return untapped;
     }
 
     private void add(BookKeeper another) throws ReflectiveOperationException {

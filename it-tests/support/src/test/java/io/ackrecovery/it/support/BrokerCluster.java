@@ -296,6 +296,14 @@ public final class BrokerCluster implements AutoCloseable {
         ensemble.startBK(index);
     }
 
+    /** Restarts the bookie under another loopback address. Pulsar gives all bookies of one address the same rack. */
+    public void moveBookie(int index, String address) throws Exception {
+        stopBookie(index);
+        ((ServerConfiguration[]) Interception.field(LocalBookkeeperEnsemble.class, "bsConfs", ensemble))
+                [index].setAdvertisedAddress(address);
+        startBookie(index);
+    }
+
     /** Restarts the bookies with their data. */
     public void startBookies() throws Exception {
         ensemble.startBK();

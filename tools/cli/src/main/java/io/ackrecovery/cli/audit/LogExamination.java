@@ -6,6 +6,7 @@ import io.ackrecovery.cli.Replays;
 import io.ackrecovery.cli.TransactionReplay;
 import io.ackrecovery.cli.audit.LogReport.Kind;
 import io.ackrecovery.cli.hanging.Suspects;
+import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.bookkeeper.DroppedLedgers;
@@ -25,6 +26,7 @@ import io.ackrecovery.store.PendingAckRecovery;
 import io.ackrecovery.store.record.CoordinatorRecord.Status;
 import io.ackrecovery.store.record.OpenTransaction;
 import io.ackrecovery.store.record.TopicPosition;
+import io.ackrecovery.store.replay.LogReplay;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.status.Gap;
 import io.ackrecovery.supervisor.status.Outcome;
@@ -213,6 +215,15 @@ final class LogExamination {
                     || outcome instanceof Outcome.Partial partial && partial.cause() == null;
         }
 
+        /** A malformed entry is read, and then skipped. */
+        boolean endsWithGap() {
+            return isReadCompletely()
+                    && meter.size() > 0
+                    && (!meter.hasReadEnd()
+                            || gaps().contains(LogReplay.describe(
+                                    new LogGap(meter.end(), meter.end().next(), 1))));
+        }
+
         List<Gap> gaps() {
             if (outcome instanceof Outcome.Partial partial) {
                 return partial.gaps();
@@ -233,7 +244,11 @@ final class LogExamination {
         // A stock broker drops a missing last ledger too.
         boolean hasSkipped = replayed.gaps().size() > meter.missingLedgers();
         if (hasSkipped) {
-            risks.add(StockRisk.GAP);
+            // The last entry of a subscription's log is never trimmed.
+            risks.add(
+                    log.kind() == LogKind.PENDING_ACKS && replayed.endsWithGap()
+                            ? StockRisk.GAP_AT_END
+                            : StockRisk.GAP);
         }
         if (complete) {
             suspects.addRead(log, open);

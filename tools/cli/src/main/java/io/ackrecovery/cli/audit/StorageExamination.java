@@ -69,6 +69,7 @@ final class StorageExamination {
                         new FailureAdvice.Known(false, false, copies.ledger(), Disks.of(copies), CleanUp.UNKNOWN))
                 .steps()
                 .stream()
+                .filter(step -> !toRepair.isEmpty() || !step.equals(BookieAdvice.REPAIR))
                 .map(step -> step.equals(BookieAdvice.REPAIR) ? BookieAdvice.toRepair(toRepair) : step)
                 .map(Advice.Step::text)
                 .collect(Collectors.joining(" "));

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The only table of what an operator should do, together with {@link BookieAdvice}, {@link Caution}, {@link
  * CertificateAdvice}, {@link CursorAdvice}, {@link EndAdvice}, {@link FailureAdvice}, {@link NewLedgerAdvice}, {@link
- * RepairAdvice}, {@link SnapshotAdvice}, {@link TieredStorageAdvice} and {@link TopicAdvice}. This part is about skips,
+ * PlacementAdvice}, {@link PolicyAdvice}, {@link RepairAdvice}, {@link SnapshotAdvice}, {@link TieredStorageAdvice} and {@link TopicAdvice}. This part is about skips,
  * transactions and the Pulsar cluster.
  *
  * <p>The command line, previews and {@code diagnose} present it, and print the text of a step before its command.

@@ -4,6 +4,7 @@ import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.operations.advice.Advice.Step;
 import io.ackrecovery.operations.bookies.CopyFacts;
 import java.util.Collection;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The part of {@link Advice} about bookies. */
@@ -16,6 +17,14 @@ public final class BookieAdvice {
     /** Follows each request to start bookies. An empty bookie that denies entries makes BookKeeper cut open ledgers. */
     public static final String EMPTY_DISK = "If a bookie refuses to start with an empty disk, check its mounts."
             + " Do not format it or delete its cookie by hand: follow docs/lost-disk.md.";
+
+    /** A tool that knows the bookies prints this only if one is down. */
+    public static final Step START = Step.of("Start the bookies that are down. No retry is needed. " + EMPTY_DISK);
+
+    /** Takes the place of {@link #START} if no bookie shows a fault. */
+    public static final Step UNKNOWN_CAUSE = Step.of(
+            "The cause is not known: no bookie of this data was found down. Check the metadata store, and the network"
+                    + " and logs of the bookies. If all are sound and this lasts, restart the broker.");
 
     /**
      * Comes before any step that deletes the cookie, after which an empty bookie can start by itself. An empty disk has
@@ -85,17 +94,24 @@ public final class BookieAdvice {
     }
 
     static Step toRestore(Disks disks) {
-        return Step.of(
-                switch (disks) {
-                    case UNKNOWN, KNOWN ->
-                        "Start the bookies that are down. If all run, check the network to them and to the metadata store. No retry or restart is needed. "
-                                + EMPTY_DISK;
-                    case EMPTY ->
-                        "A bookie may have an empty disk. Start any other bookie of this data that is down. "
-                                + EMPTY_DISK;
-                    case FAULTY ->
-                        "A running bookie cannot read its copy. Check its log and its disks, and bring back any other copy.";
-                });
+        return switch (disks) {
+            case UNKNOWN, KNOWN -> START;
+            case EMPTY ->
+                Step.of("A bookie may have an empty disk. Start any other bookie of this data that is down. "
+                        + EMPTY_DISK);
+            case FAULTY ->
+                Step.of(
+                        "A running bookie cannot read its copy. Check its log and its disks, and bring back any other copy.");
+        };
+    }
+
+    /** @param brokers their ids, as a list for people */
+    public static Step forStuckConnections(String brokers) {
+        return new Step(
+                "If diagnose still finds the connection stuck after a minute, restart " + brokers + ".",
+                List.of("The clients of a broker reconnect at its restart. If its log has \"Too many open files\","
+                        + " first raise its limit."),
+                null);
     }
 
     /** For a ledger that still has its metadata. */

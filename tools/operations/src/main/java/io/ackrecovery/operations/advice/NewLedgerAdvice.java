@@ -28,7 +28,8 @@ public record NewLedgerAdvice(int writable, int readOnly, int down) {
                     + " confirmed messages."),
             null);
 
-    public Advice advice() {
+    /** Only the steps that make the other bookies writable again. */
+    public Advice toRestore() {
         List<Step> steps = new ArrayList<>();
         if (down > 0) {
             steps.add(Step.of((down == 1 ? "Start the bookie that is down. " : "Start the bookies that are down. ")
@@ -37,6 +38,11 @@ public record NewLedgerAdvice(int writable, int readOnly, int down) {
         if (readOnly > 0) {
             steps.add(FREE_SPACE);
         }
+        return new Advice(steps);
+    }
+
+    public Advice advice() {
+        List<Step> steps = new ArrayList<>(toRestore().steps());
         steps.add(ADD_BOOKIE);
         // Bookies that are only down usually return soon, which costs no copies.
         if (writable > 0 && (readOnly > 0 || down == 0)) {
