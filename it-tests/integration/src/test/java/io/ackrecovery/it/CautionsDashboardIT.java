@@ -105,7 +105,7 @@ class CautionsDashboardIT {
 
         String shown = browser.text("#hanging");
         assertThat(cautions(shown.substring(0, shown.indexOf("pulsar-admin ack-recovery end-"))))
-                .isEqualTo(cautions);
+                .isEqualTo(withAllProviders(cautions));
         assertEachStepHasOneTransaction("#hanging");
         for (TxnId id : List.of(new TxnId(0, 900), new TxnId(0, 901))) {
             EndCommands ends = ruling.commandParts(id, parts.topics(), false);
@@ -115,7 +115,8 @@ class CautionsDashboardIT {
 
     @ParameterizedTest
     @CsvFileSource(files = TABLES + "losses.csv")
-    void aSkipFollowsItsCautionsAndRepeatsThem(LogKind kind, String cautions) throws Exception {
+    void aSkipFollowsItsCautionsAndRepeatsThem(LogKind kind, String ofTable) throws Exception {
+        String cautions = withAllProviders(ofTable);
         loseLedger(kind);
         open();
         Pause.until(() -> browser.text("#health").contains("has stopped"));
@@ -138,6 +139,11 @@ class CautionsDashboardIT {
         if (kind == LogKind.COORDINATOR) {
             assertDoubtsKeepTheirCautions();
         }
+    }
+
+    /** The tables are for a tool that does not know the broker's providers. This broker knows that it has all three. */
+    private static String withAllProviders(String cautions) {
+        return cautions.replaceAll("STOP_CLIENTS_IF_STOCK( NO_STOCK_BROKER)?|STOP_SCALABLE_CLIENTS", "CLIENTS_MAY_RUN");
     }
 
     private static void assertDoubtsKeepTheirCautions() throws Exception {
