@@ -152,6 +152,7 @@ final class BrokerAdmin {
                 settings.hanging(),
                 clock,
                 doubts(replay),
+                unfinished::logs,
                 link,
                 API_BASE,
                 caller -> ((BrokerCaller) caller).usesTls());

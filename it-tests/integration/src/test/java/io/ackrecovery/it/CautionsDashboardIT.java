@@ -209,6 +209,25 @@ class CautionsDashboardIT {
         Pause.until(() -> browser.text("#health").contains(Caution.NO_FAILOVER.line()));
     }
 
+    @Test
+    void aCheckThatCouldNotRunIsNoAllClear() throws Exception {
+        open();
+        browser.script("""
+                const real = fetch;
+                const diagnosis = {findings: [], checked: [], incomplete: ["Not examined: the bookies."]};
+                const report = {count: 0, transactions: [], notKnown: [], notExamined: ["the doubts"]};
+                window.fetch = (url, options) => (/diagnosis|hanging/.test(url)
+                  ? Promise.resolve(Response.json(/hanging/.test(url) ? report : diagnosis)) : real(url, options));
+                import("./assets/diagnose.js").then((page) => page.watchHealth({headers: () => ({})}, () => false));
+                """);
+
+        Pause.until(() -> browser.text("#health").matches("(?s)Whether anything is wrong.*the bookies.*")
+                && browser.text("#hanging").matches("(?s)Whether transactions hang is not known.*the doubts.*"));
+        browser.click("#diagnose");
+        browser.type("#diagnose-topic", "any\n");
+        Pause.until(() -> browser.text("#diagnose-result").contains("is not known"));
+    }
+
     private static void loseLedger(LogKind kind) throws Exception {
         String topic = NAMESPACE + kind;
         switch (kind) {

@@ -182,7 +182,8 @@ class RemovalIT {
         recovery.awaitRecovered();
         ours.loadEventually(COORDINATOR);
 
-        assertThat(audit("--for-stock", WORSE_ON_STOCK)).contains("aborts the transactions in doubt");
+        assertThat(audit("--for-stock", UNHEALTHY))
+                .contains("aborts the transactions in doubt", "1 transaction is hanging");
 
         recovery.end(committed.toString(), "commit");
         Pause.until(() -> ours.unfinished(COORDINATOR).isEmpty());

@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsaradmin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ackrecovery.operations.text.CheckResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,11 +39,10 @@ record Diagnose(BrokerApi api, Output out) {
                                 + Recoveries.encode(subscription));
         out.document(diagnosis);
         new DiagnosisText(out).print(diagnosis, topic != null);
-        JsonNode findings = diagnosis.path("findings");
-        List<String> failures = new ArrayList<>();
-        diagnosis.path("incomplete").forEach(line -> failures.add(line.asText()));
-        if (Boolean.TRUE.equals(options.get(FAIL_ON_FINDINGS)) && !findings.isEmpty()) {
-            failures.add("Findings: " + findings.size());
+        CheckResult result = DiagnosisText.resultOf(diagnosis);
+        List<String> failures = new ArrayList<>(result.notExamined());
+        if (Boolean.TRUE.equals(options.get(FAIL_ON_FINDINGS)) && result instanceof CheckResult.Finding found) {
+            failures.add("Findings: " + found.count());
         }
         if (!failures.isEmpty()) {
             throw AckRecoveryCommands.refusal(failures.toArray(String[]::new));

@@ -3,6 +3,7 @@ package io.ackrecovery.pulsaradmin;
 import static io.ackrecovery.pulsaradmin.Output.elements;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ackrecovery.operations.text.CheckResult;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -14,13 +15,27 @@ import java.util.stream.Stream;
 /** Prints a diagnosis. Findings with the same cause and steps are one block, which says once what they have in common. */
 record DiagnosisText(Output out) {
 
+    static CheckResult resultOf(JsonNode diagnosis) {
+        return CheckResult.of(
+                diagnosis.path("findings").size(),
+                elements(diagnosis.path("incomplete")).stream()
+                        .map(JsonNode::asText)
+                        .toList());
+    }
+
     void print(JsonNode diagnosis, boolean isOfTopic) {
         out.note(diagnosis.path("topic").asText("Pulsar cluster") + " at "
                 + diagnosis.path("checkedAt").asText());
         List<List<JsonNode>> blocks = blocks(diagnosis.path("findings"));
-        if (blocks.isEmpty()) {
+        CheckResult result = resultOf(diagnosis);
+        if (result instanceof CheckResult.Clear) {
             out.paragraph("Found nothing " + (isOfTopic ? "that holds back its consumers" : "wrong")
                     + " in what was examined:");
+        } else if (result instanceof CheckResult.NotExamined) {
+            out.paragraph("Whether anything " + (isOfTopic ? "holds back its consumers" : "is wrong")
+                    + " is not known, because some checks could not run. The others have no finding:");
+        }
+        if (blocks.isEmpty()) {
             diagnosis.path("checked").forEach(line -> out.wrap("  ", line.asText()));
         }
         List<Step> all = blocks.stream()

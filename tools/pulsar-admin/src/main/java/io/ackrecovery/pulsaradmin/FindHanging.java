@@ -2,6 +2,7 @@ package io.ackrecovery.pulsaradmin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ackrecovery.operations.text.CheckResult;
 import io.ackrecovery.operations.text.EndCommands;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -40,17 +41,18 @@ record FindHanging(BrokerApi api, Output out) {
             missing.add("The findings of the brokers were not combined: " + failed.getMessage());
         }
         out.document(reports);
-        boolean hangs = reports.values().stream()
-                .anyMatch(report -> report.path("count").asInt() > 0);
-        if (hangs) {
+        CheckResult answered = reports.entrySet().stream()
+                .map(each -> resultOf(each.getKey(), each.getValue()))
+                .reduce(CheckResult.CLEAR, CheckResult::and);
+        if (answered instanceof CheckResult.Finding) {
             out.note("Without --yes, the commands below only show what they would do.");
         }
         new HangingText(out).print(reports, rulings);
-        reports.forEach(this::printOmissions);
-        if (!hangs && reports.values().stream().anyMatch(FindHanging::isInconclusive)) {
-            missing.add("For some transactions, it is not known whether they hang");
-        } else if (!hangs && missing.isEmpty()) {
+        answered.notExamined().forEach(out::note);
+        if (answered.and(CheckResult.of(0, missing)) instanceof CheckResult.Clear) {
             out.note("No hanging transaction was found in the loaded topics and coordinators.");
+        } else if (answered instanceof CheckResult.NotExamined) {
+            missing.add("For some transactions, it is not known whether they hang");
         }
         out.note("Not examined: scalable topics, and what is not loaded. bin/ack-recovery audit reads the latter.");
         if (!missing.isEmpty()) {
@@ -104,20 +106,14 @@ record FindHanging(BrokerApi api, Output out) {
                 .forEach(field -> finding.set(field, ruling.get(field)));
     }
 
-    private static boolean isInconclusive(JsonNode report) {
-        return report.path("pending").asInt() > 0
-                || !report.path("notExamined").isEmpty()
-                || !report.path("notKnown").isEmpty()
-                || report.path("incomplete").asBoolean();
-    }
-
-    private void printOmissions(String broker, JsonNode report) {
+    private static CheckResult resultOf(String broker, JsonNode report) {
+        List<String> lines = new ArrayList<>();
         int omitted = report.path("count").asInt() - report.path("transactions").size();
         if (omitted > 0) {
-            out.note("Broker " + broker + " has " + omitted + " more.");
+            lines.add("Broker " + broker + " has " + omitted + " more.");
         }
         for (JsonNode each : report.path("notKnown")) {
-            out.note("Not known on broker %s: %s open transactions of coordinator %s: %s"
+            lines.add("Not known on broker %s: %s open transactions of coordinator %s: %s"
                     .formatted(
                             broker,
                             each.path("transactions"),
@@ -125,13 +121,15 @@ record FindHanging(BrokerApi api, Output out) {
                             each.path("reason").asText()));
         }
         if (report.path("pending").asInt() > 0) {
-            out.note("Not examined yet on broker " + broker + ": " + report.path("pending")
+            lines.add("Not examined yet on broker " + broker + ": " + report.path("pending")
                     + " transactions that are still ending or were not reached; repeat the command in a minute");
         }
-        report.path("notExamined").forEach(what -> out.note("Not examined on broker " + broker + ": " + what.asText()));
+        report.path("notExamined")
+                .forEach(what -> lines.add("Not examined on broker " + broker + ": " + what.asText()));
         if (report.path("incomplete").asBoolean()) {
-            out.note(
+            lines.add(
                     "Broker " + broker + " has not checked all transactions; raise ackRecoveryHangingMaxTransactions.");
         }
+        return CheckResult.of(report.path("count").asInt(), lines);
     }
 }

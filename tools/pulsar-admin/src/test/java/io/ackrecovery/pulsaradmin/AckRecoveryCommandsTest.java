@@ -555,6 +555,18 @@ class AckRecoveryCommandsTest {
     }
 
     @Test
+    void aDiagnosisWithACheckThatCouldNotRunIsNoAllClear() {
+        String partial = "{\"findings\": [], \"incomplete\": [\"Not examined: the bookies.\"]}";
+        broker.on("GET diagnosis/cluster", 200, partial).on("GET diagnosis?topic=a&subscription=", 200, partial);
+
+        for (Map<String, Object> options : List.<Map<String, Object>>of(Map.of(), Map.of("TOPIC", "a"))) {
+            ByteArrayOutputStream out = new ByteArrayOutputStream();
+            assertThatThrownBy(() -> run("diagnose", options, out)).hasMessageContaining("the bookies");
+            assertThat(out.toString()).contains("is not known").doesNotContain("Found nothing");
+        }
+    }
+
+    @Test
     void aRepairGivesNoAllClearAboveDamageThatStays() throws Exception {
         String report = """
                 {"state": "%s", "logs": 3, "totals": [], "unrepaired": ["Ledger 7 stays damaged."], "problems": %s}

@@ -149,7 +149,10 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
                         (found, bookies) -> bookies.isEmpty()
                                 ? found
                                 : found.with(new BrokerFacts.Stuck(broker.getBrokerId(), bookies)));
-        return onlyCoordinators ? facts : facts.thenCombine(run(storage::collect), BrokerFacts::with);
+        return onlyCoordinators
+                ? facts
+                : facts.thenCombine(
+                        run(storage::collect), (own, stored) -> own.with(stored.without(summary.omitted())));
     }
 
     private BrokerSources sources(Brokers brokers, Caller caller) {

@@ -111,10 +111,12 @@ record ClusterFacts(
         if (coordinators.isEmpty()) {
             omitted.add("the coordinators, which the metadata store does not list");
         }
-        storage()
-                .flatMap(each -> each.omitted().stream())
-                .limit(RecoveryGroup.MAX_EXAMPLES)
-                .forEach(omitted::add);
+        List<String> ofBrokers =
+                storage().flatMap(each -> each.omitted().stream()).toList();
+        ofBrokers.stream().limit(RecoveryGroup.MAX_EXAMPLES).forEach(omitted::add);
+        if (ofBrokers.size() > RecoveryGroup.MAX_EXAMPLES) {
+            omitted.add((ofBrokers.size() - RecoveryGroup.MAX_EXAMPLES) + " more such checks");
+        }
         return omitted;
     }
 }

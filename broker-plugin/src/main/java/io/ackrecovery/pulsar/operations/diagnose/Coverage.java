@@ -40,6 +40,7 @@ record Coverage(Observations seen) {
                 .flatMap(each -> each.subscriptions().stream())
                 .collect(Collectors.groupingBy(Subscription::name, TreeMap::new, Collectors.toList()));
         byName.values().stream().limit(MAX_LISTED).map(Coverage::delivery).forEach(lines::add);
+        seen.snapshotScan().notExamined().forEach(clause -> lines.add("Not checked: " + clause + "."));
         lines.add(
                 "Not checked: producers, delayed messages, entry filters, and single keys of Key_Shared subscriptions.");
         return lines;

@@ -6,6 +6,7 @@ import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.operations.bookies.CopyFacts;
 import io.ackrecovery.operations.hanging.Fact;
+import io.ackrecovery.operations.text.CheckResult;
 import io.ackrecovery.pulsar.operations.diagnose.Observations.Transaction;
 import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.Hold;
 import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionLookup.Known;
@@ -50,6 +51,8 @@ final class Investigation {
 
     /** These brokers are not asked again, so that each costs one timeout. */
     private final Map<String, Owner> failed = new ConcurrentHashMap<>();
+
+    private volatile CheckResult snapshotScan = CheckResult.CLEAR;
 
     Investigation(Sources sources, String topic, @Nullable String subscription) {
         this.sources = sources;
@@ -139,13 +142,14 @@ final class Investigation {
                                 recoveries,
                                 registered,
                                 damage,
+                                snapshotScan,
                                 blocked,
                                 omitted.stream().sorted().toList(),
                                 sources.cleanUp(),
                                 false))));
     }
 
-    /** A partition that is not loaded is a finding anyway, so the diagnosis is complete without these. */
+    /** The limit needs no mention: the other partitions are findings too, and their owners report a failed load. */
     private CompletableFuture<Map<String, CopyFacts>> obstacles(List<TopicFacts> look) {
         Map<String, CopyFacts> found = new ConcurrentHashMap<>();
         List<String> unloaded = look.stream()
@@ -156,9 +160,12 @@ final class Investigation {
         return Stages.forEach(
                         unloaded,
                         AT_ONCE,
-                        name -> sources.obstacleToLoad(name)
+                        name -> orOmitted(
+                                        sources.obstacleToLoad(name),
+                                        Optional.empty(),
+                                        "whether the topic can be loaded")
                                 .thenAccept(obstacle -> obstacle.ifPresent(copies -> found.put(name, copies))))
-                .handle((all, failure) -> found);
+                .thenApply(all -> found);
     }
 
     /** A topic that is loaded no longer waits for its snapshot, so its diagnosis is complete without the scan. */
@@ -168,8 +175,10 @@ final class Investigation {
                 .findFirst()
                 .map(waiting ->
                         orOmitted(sources.snapshotDamage(waiting.topic()), Optional.empty(), "the snapshot topic"))
-                .orElseGet(
-                        () -> sources.snapshotDamage(look.get(0).topic()).exceptionally(failure -> Optional.empty()));
+                .orElseGet(() -> sources.snapshotDamage(look.get(0).topic()).exceptionally(failure -> {
+                    snapshotScan = CheckResult.notExamined("the snapshots for its next load: " + reason(failure));
+                    return Optional.empty();
+                }));
     }
 
     private static Stream<Hold> holds(List<TopicFacts> look) {

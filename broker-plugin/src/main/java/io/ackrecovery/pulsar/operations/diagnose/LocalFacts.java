@@ -113,7 +113,14 @@ record LocalFacts(
         CompletableFuture<List<Hold>> holds = all(loaded.heldMessages(reads))
                 .thenApply(sent ->
                         Stream.concat(sent.stream(), acknowledged.stream()).toList());
-        CompletableFuture<List<TopicDamage>> damage = isChecked && state == State.LOADED && !topic.isSystemTopic()
+        boolean canCheck = state == State.LOADED && !topic.isSystemTopic();
+        if (canCheck
+                && !isChecked
+                && new TopicChecks(checks(), topic).compactedLedger().isPresent()) {
+            omitted.add("the compacted ledgers after the first " + MAX_CHECKED
+                    + " partitions of a broker; name a partition");
+        }
+        CompletableFuture<List<TopicDamage>> damage = isChecked && canCheck
                 ? damage(new TopicChecks(checks(), topic), subscriptions, omitted)
                 : CompletableFuture.completedFuture(List.of());
         return recoveries(
@@ -133,7 +140,7 @@ record LocalFacts(
                 || subscriptions.stream().anyMatch(each -> each.getConsumers().isEmpty());
         return (lacksConsumers ? checks.schema() : CompletableFuture.completedFuture(Optional.<TopicDamage>empty()))
                 .exceptionally(failure -> {
-                    omitted.add("the schema of the topic");
+                    omitted.add("the schema of the topic, which could not be read");
                     return Optional.empty();
                 })
                 .thenCombine(

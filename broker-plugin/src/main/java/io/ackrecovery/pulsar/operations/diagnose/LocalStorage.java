@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -96,7 +97,8 @@ final class LocalStorage {
         CompletableFuture<List<Symptom>> skipped =
                 orOmitted(() -> skipped(topics), List.of(), "skipped snapshots", omitted);
         CompletableFuture<List<Symptom>> awaited = orOmitted(this::awaitedSnapshots, List.of(), "snapshots", omitted);
-        CompletableFuture<List<StuckCursor>> cursors = orOmitted(() -> stuck(topics), List.of(), "cursors", omitted);
+        CompletableFuture<List<StuckCursor>> cursors =
+                orOmitted(() -> stuck(topics, omitted), List.of(), "cursors", omitted);
         CompletableFuture<LedgerSample.Result> sample =
                 orOmitted(new LedgerSample(checks)::take, LedgerSample.Result.NONE, "ledgers", omitted);
         return CompletableFuture.allOf(failed, skipped, awaited, cursors)
@@ -184,7 +186,7 @@ final class LocalStorage {
     }
 
     /** The oldest positions come first, because cursors that are only throttled move on. */
-    private CompletableFuture<List<StuckCursor>> stuck(List<PersistentTopic> topics) {
+    private CompletableFuture<List<StuckCursor>> stuck(List<PersistentTopic> topics, Set<String> omitted) {
         List<WaitingCursor> waiting = topics.stream()
                 .map(LoadedTopic::new)
                 .filter(LoadedTopic::isRecovered)
@@ -193,21 +195,36 @@ final class LocalStorage {
         Executor later = waiting.isEmpty()
                 ? thread
                 : CompletableFuture.delayedExecutor(STANDSTILL.toMillis(), TimeUnit.MILLISECONDS, thread);
-        return completedFuture(new EntryReads(checks))
-                .thenComposeAsync(
-                        reads -> Stages.forEach(
-                                waiting.stream()
-                                        .filter(WaitingCursor::standsStill)
-                                        .sorted(Comparator.comparing(WaitingCursor::readPosition))
-                                        .limit(EntryReads.MAX_READS)
-                                        .toList(),
-                                EntryReads.MAX_READS,
-                                each -> each.stuck(reads)),
-                        later)
-                .thenApply(found -> found.stream()
-                        .flatMap(Optional::stream)
-                        .filter(each -> isCertain(each.entry()))
-                        .toList());
+        return completedFuture(waiting).thenComposeAsync(cursors -> read(cursors, omitted), later);
+    }
+
+    private CompletableFuture<List<StuckCursor>> read(List<WaitingCursor> waiting, Set<String> omitted) {
+        List<WaitingCursor> still = waiting.stream()
+                .filter(WaitingCursor::standsStill)
+                .sorted(Comparator.comparing(WaitingCursor::readPosition))
+                .toList();
+        String broker = checks.broker().getBrokerId();
+        EntryReads reads = new EntryReads(checks);
+        return Stages.forEach(
+                        still.stream().limit(EntryReads.MAX_READS).toList(),
+                        EntryReads.MAX_READS,
+                        each -> each.stuck(reads))
+                .thenApply(found -> {
+                    Map<Boolean, List<StuckCursor>> byCertainty = found.stream()
+                            .flatMap(Optional::stream)
+                            .collect(Collectors.partitioningBy(each -> isCertain(each.entry())));
+                    List<StuckCursor> certain = byCertainty.getOrDefault(true, List.of());
+                    byCertainty.getOrDefault(false, List.of()).stream()
+                            .findFirst()
+                            .ifPresent(first -> omitted.add("whether " + first.name() + " can read on in "
+                                    + first.topic() + "; diagnose that topic: "
+                                    + first.entry().error()));
+                    if (certain.isEmpty() && still.size() > EntryReads.MAX_READS) {
+                        omitted.add((still.size() - EntryReads.MAX_READS) + " of " + still.size()
+                                + " cursors that stand still on broker " + broker);
+                    }
+                    return certain;
+                });
     }
 
     /** A read can also time out on a busy bookie, or in tiered storage. */

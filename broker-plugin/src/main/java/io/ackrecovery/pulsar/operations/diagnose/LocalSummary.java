@@ -25,11 +25,13 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.transaction.coordinator.TransactionSubscription;
@@ -82,6 +84,18 @@ record LocalSummary(
                         thread);
     }
 
+    /** What the check for hanging transactions has left out, as clauses. */
+    List<String> omitted() {
+        HangingReport report = lastCheck.get();
+        return Stream.concat(
+                        report.notExamined().stream(),
+                        report.incomplete()
+                                ? Stream.of("the open transactions beyond ackRecoveryHangingMaxTransactions")
+                                : Stream.empty())
+                .map(clause -> "on broker " + node.name() + ", " + clause)
+                .toList();
+    }
+
     private Optional<BrokerFacts.Certificate> certificate() {
         return node.peers()
                 .flatMap(peers ->
@@ -125,13 +139,17 @@ record LocalSummary(
                                 ? ""
                                 : each.participants().get(0).topic(),
                         checked - each.ageInMillis()));
+        Set<String> listed = report.transactions().stream()
+                .map(HangingReport.Hanging::transaction)
+                .collect(Collectors.toSet());
         Collection<Coordinators.Local> ready = Coordinators.local(broker).values();
         Stream<Held> old = ready.stream()
                 .flatMap(Coordinators.Local::all)
                 .filter(each -> each.age(now) >= settings.heldBackAfter().toMillis())
                 // The periodic check reports the other transactions.
                 .filter(each -> checkedAt == null || each.isRunning(now))
-                .flatMap(each -> held(each, now).stream());
+                .flatMap(each -> held(each, now).stream())
+                .filter(each -> !listed.contains(each.transaction()));
         return new BrokerFacts.Transactions(
                 ready.size(),
                 checkedAt != null,

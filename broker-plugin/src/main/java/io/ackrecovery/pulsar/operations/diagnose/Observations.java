@@ -2,6 +2,7 @@ package io.ackrecovery.pulsar.operations.diagnose;
 
 import io.ackrecovery.operations.bookies.CopyFacts;
 import io.ackrecovery.operations.hanging.Fact;
+import io.ackrecovery.operations.text.CheckResult;
 import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionLookup;
 import io.ackrecovery.store.internal.CleanUp;
 import java.util.List;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param partitions the second look, which came after the answers of the coordinators
  * @param transactions the transactions that were open at both looks
  * @param coordinators the unfinished recoveries of the coordinators that were asked
+ * @param snapshotScan not examined if the scan has failed for a loaded topic, whose consumers do not depend on it
  * @param obstacles by partition, the unreadable ledger that its load needs
  * @param omitted what a limit or a failure has left out, as clauses
  * @param isForTenant whether the caller may read only some topics, see {@link TenantView}
@@ -30,6 +32,7 @@ record Observations(
         List<RecoveryFacts> coordinators,
         BookieFacts bookies,
         Optional<LedgerChecks.Snapshots> snapshots,
+        CheckResult snapshotScan,
         Map<String, CopyFacts> obstacles,
         List<String> omitted,
         CleanUp cleanUp,

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param skippedSnapshots one for each namespace
  * @param suspects the bookies that a sample of ledgers has shown to be down, empty or faulty
- * @param omitted what a failure has left out, as clauses
+ * @param omitted what a failure or a limit has left out, as clauses
  */
 record StorageFacts(
         List<Symptom> failedLoads,
@@ -29,6 +29,17 @@ record StorageFacts(
             String topic, String text, int count, @Nullable CopyFacts copies) {}
 
     record StuckCursor(String topic, String name, TopicFacts.Unreadable entry) {}
+
+    /** Adds what other checks of the broker have left out. Release 1.7.0 reads no other field for that. */
+    StorageFacts without(List<String> more) {
+        return new StorageFacts(
+                failedLoads,
+                skippedSnapshots,
+                ledgers,
+                cursors,
+                suspects,
+                Stream.concat(omitted.stream(), more.stream()).toList());
+    }
 
     Stream<CopyFacts> copies() {
         return Stream.concat(

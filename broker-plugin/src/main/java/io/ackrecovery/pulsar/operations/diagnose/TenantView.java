@@ -2,6 +2,7 @@ package io.ackrecovery.pulsar.operations.diagnose;
 
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.operations.text.CheckResult;
 import io.ackrecovery.pulsar.operations.diagnose.Observations.Transaction;
 import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionLookup.Known;
 import java.util.List;
@@ -49,11 +50,16 @@ final class TenantView {
                 seen.coordinators(),
                 seen.bookies(),
                 seen.snapshots(),
+                CheckResult.of(0, withoutReasons(seen.snapshotScan().notExamined())),
                 seen.obstacles(),
-                // The reason after the colon can name any log or broker.
-                seen.omitted().stream().map(clause -> clause.split(": ", 2)[0]).toList(),
+                withoutReasons(seen.omitted()),
                 seen.cleanUp(),
                 true);
+    }
+
+    /** The reason after the colon can name any log or broker. */
+    private static List<String> withoutReasons(List<String> clauses) {
+        return clauses.stream().map(clause -> clause.split(": ", 2)[0]).toList();
     }
 
     private static Transaction reduced(Transaction transaction, Set<String> readable) {

@@ -85,7 +85,7 @@ record TopicChecks(LedgerChecks checks, PersistentTopic topic) {
                 .handle((copies, unknown) -> Optional.of(new TopicDamage(Kind.COMPACTED, error, copies, 0)));
     }
 
-    private Optional<Long> compactedLedger() {
+    Optional<Long> compactedLedger() {
         return Optional.ofNullable(topic.getSubscription(Compactor.COMPACTION_SUBSCRIPTION))
                 .map(compactor -> compactor.getCursor().getProperties().get(Compactor.COMPACTED_TOPIC_LEDGER_PROPERTY));
     }

@@ -28,6 +28,7 @@ import io.ackrecovery.pulsar.operations.hanging.access.Participants;
 import io.ackrecovery.pulsar.operations.hanging.access.PulsarCalls;
 import io.ackrecovery.pulsar.operations.hanging.access.Requests;
 import io.ackrecovery.pulsar.operations.hanging.access.UnloadedLogs;
+import io.ackrecovery.pulsar.operations.hanging.check.AbsentCoordinators;
 import io.ackrecovery.pulsar.operations.hanging.check.BrokerCheck;
 import io.ackrecovery.pulsar.operations.hanging.check.LongTransactions;
 import io.ackrecovery.pulsar.operations.hanging.check.OnDemandCheck;
@@ -61,6 +62,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +80,9 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
     /** How long the result of a look is reported, unless a periodic check replaces it earlier. */
     private static final Duration LOOK_COUNTS_FOR = Duration.ofMinutes(1);
 
+    /** Far longer than a check takes in which every request times out. */
+    private static final Duration OVERDUE = Duration.ofMinutes(5);
+
     private record Look(HangingReport report, long expiresAt) {}
 
     private final PulsarService broker;
@@ -92,6 +97,7 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
     private final EvidenceSearch search;
     private final FullSearches searches;
     private final BrokerCheck check;
+    private final OnDemandCheck onDemand;
     private final BrokerDirectory directory;
     private final List<ObservableDoubleGauge> gauges = new CopyOnWriteArrayList<>();
     private volatile HangingReport report = HangingReport.EMPTY;
@@ -115,6 +121,7 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
      * Starts nothing.
      *
      * @param doubts knows the transactions that a skip has left in doubt
+     * @param recovering the logs whose recovery in this broker has not finished
      * @param apiBase the path of the admin API in every broker
      */
     public BrokerTransactions(
@@ -122,6 +129,7 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
             HangingSettings settings,
             InstantSource clock,
             TransactionDoubts doubts,
+            Supplier<Stream<String>> recovering,
             WebLink link,
             String apiBase,
             Predicate<Caller> usesTls) {
@@ -145,6 +153,8 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
         searches = new FullSearches(unloaded, clocks);
         check = new BrokerCheck(
                 settings, clocks, coordinators, search, new LongTransactions(broker.getLocalMetadataStore(), calls));
+        onDemand = new OnDemandCheck(
+                check, coordinators, new AbsentCoordinators(coordinators, search, recovering), search, clocks);
         directory = new BrokerDirectory(broker.getLocalMetadataStore());
     }
 
@@ -181,11 +191,13 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
 
     private void schedule() {
         thread.schedule(
-                () -> enqueue(this::run).whenComplete((found, failure) -> {
+                () -> enqueue(this::runPeriodic).whenComplete((found, failure) -> {
                     if (failure == null) {
                         checkedAt = clocks.monotonic();
                     } else {
                         LOG.warn("Cannot check for hanging transactions: {}", Causes.text(failure));
+                        report = report.withNotExamined(
+                                List.of("hanging transactions, whose last check has failed: " + Causes.text(failure)));
                     }
                     schedule();
                 }),
@@ -200,17 +212,25 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
         return found;
     }
 
-    private CompletableFuture<HangingReport> run() {
+    private CompletableFuture<HangingReport> runPeriodic() {
         if (broker.getState() != PulsarService.State.Started) {
             return CompletableFuture.completedFuture(report);
         }
+        // The other transactions can be checked without the doubts.
+        return onDemand.refreshDoubts()
+                .thenApply(refreshed -> List.<String>of())
+                .exceptionally(failure -> List.of("which transactions are in doubt: " + Causes.text(failure)))
+                .thenComposeAsync(this::run, thread);
+    }
+
+    private CompletableFuture<HangingReport> run(List<String> notExamined) {
         Map<TxnID, List<LoadedParticipant>> open = LoadedParticipant.byTransaction(broker);
         return check.run(open).thenCombine(OnDemandCheck.stuck(search.locks(), open), (found, stuckNow) -> {
             stuckNow.stream()
                     .filter(each -> !stuck.contains(each))
                     .forEach(each -> LOG.warn("Transactions cannot end: {}", each));
             stuck = stuckNow;
-            report = found;
+            report = found.withNotExamined(notExamined);
             lastLook = null;
             return found;
         });
@@ -223,13 +243,22 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
 
     @Override
     public HangingReport report() {
-        return report;
+        HangingReport last = report;
+        return last.off() == null && last.notExamined().isEmpty() && delay().compareTo(OVERDUE) > 0
+                ? last.withNotExamined(List.of("hanging transactions, whose check is overdue"))
+                : last;
     }
 
-    /** The result of the last periodic check, or of a {@link #look} since then. */
+    /**
+     * The result of the last periodic check, or of a {@link #look} since then. Its {@code notExamined} is always that of
+     * the periodic check: a look also names running recoveries, which have ended long before it expires.
+     */
     public HangingReport latestReport() {
         Look look = lastLook;
-        return look != null && clocks.monotonic() < look.expiresAt() ? look.report() : report;
+        HangingReport periodic = report();
+        return look != null && clocks.monotonic() < look.expiresAt()
+                ? look.report().withNotExamined(periodic.notExamined())
+                : periodic;
     }
 
     @Override
@@ -253,12 +282,10 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
             if (queuedLook == null) {
                 queuedLook = enqueue(() -> {
                     queuedLook = null;
-                    return new OnDemandCheck(check, coordinators, search, clocks)
-                            .run(report.off())
-                            .thenApply(found -> {
-                                lastLook = new Look(found, clocks.monotonic() + LOOK_COUNTS_FOR.toMillis());
-                                return found;
-                            });
+                    return onDemand.run(report.off()).thenApply(found -> {
+                        lastLook = new Look(found, clocks.monotonic() + LOOK_COUNTS_FOR.toMillis());
+                        return found;
+                    });
                 });
             }
             return queuedLook;

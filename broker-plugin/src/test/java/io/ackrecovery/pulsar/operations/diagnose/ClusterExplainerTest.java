@@ -196,6 +196,19 @@ class ClusterExplainerTest {
     }
 
     @Test
+    void omissionsBeyondTheExamplesAreCounted() {
+        StorageFacts storage = new StorageFacts(
+                        List.of(), List.of(), List.of(), List.of(), List.of(), List.of("a", "b"))
+                .without(List.of("c", "d", "e"));
+        gathered.answers()
+                .put(
+                        "b:1",
+                        Json.tree(new BrokerFacts(List.of(), List.of(), 0, QUIET, List.of(), List.of()).with(storage)));
+
+        assertThat(explain().incomplete()).hasSize(4).endsWith("Not examined: 2 more such checks.");
+    }
+
+    @Test
     void oneEmptiedBookieIsStoppedAndDecommissioned() {
         List<String> one = List.of("a;b");
         Finding refilling = explain(new EmptiedBookies(one, List.of(), 3, 0, List.of(), List.of(), null))

@@ -13,6 +13,7 @@ import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.Roles;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.TransactionClient;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -126,6 +127,28 @@ class ExtensionsIT {
         assertThat(home.examine(2, "audit", "--for-stock", "--hanging-after=0s"))
                 .contains(HANGING + ": not examined, because " + PROCESSORS)
                 .doesNotContain("gone or unreadable");
+    }
+
+    @Test
+    void anAuditThatCannotReadTopicsSaysWhatToDoInstead() throws Exception {
+        home = new ExtendedHome(folder, cluster, true);
+        try (RunningBroker broker = cluster.runOwnerOf(NAMESPACE, home::configure)) {
+            shell = home.shell(broker.broker().getWebServiceAddress());
+            TxnID transaction = new HangingCases(broker).sendAfterCommit(HANGING);
+            broker.unload(HANGING);
+
+            assertThat(home.examine(0, "audit", "--fail-on-hanging"))
+                    .doesNotContain("No hanging transaction")
+                    .contains("load all topics", "docs/extensions.md#payload-processors");
+
+            assertThat(shell.paste(TOOL + "find-hanging")).doesNotContain(transaction.toString());
+            String manual = Files.readString(Path.of("../../../docs/extensions.md"));
+            String loadAll = manual.substring(manual.indexOf("pulsar-admin topics list"))
+                    .split("```", 2)[0]
+                    .replace("TENANT/NAMESPACE", NAMESPACE);
+            assertThat(shell.paste(loadAll)).doesNotContain("Not loaded");
+            assertThat(shell.paste(TOOL + "find-hanging")).contains("Transaction " + transaction);
+        }
     }
 
     /** As a broker that stops within a commit. The coordinator's log names the topic. */

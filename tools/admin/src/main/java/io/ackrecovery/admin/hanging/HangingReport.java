@@ -60,6 +60,11 @@ public record HangingReport(
     /** Old transactions about which their coordinator gave no answer. */
     public record NotKnown(long coordinator, int transactions, String reason) {}
 
+    /** Replaces {@link #notExamined}. */
+    public HangingReport withNotExamined(List<String> texts) {
+        return new HangingReport(off, checkedAt, count, transactions, notKnown, incomplete, pending, texts);
+    }
+
     public static HangingReport withoutCheck(String reason) {
         return new HangingReport(reason, null, 0, List.of(), List.of(), false);
     }

@@ -27,10 +27,13 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
@@ -58,17 +61,20 @@ record Audit(
             List<LogReport> reports;
             EmptiedBookies emptied;
             BookieStates bookies;
+            List<String> notExamined = new CopyOnWriteArrayList<>();
             try (ReadOnlyCluster cluster = PulsarClusterOptions.connect(options.address())) {
                 reports = examine(cluster, suspects);
                 emptied = emptiedBookies(cluster);
-                bookies = bookies(cluster);
+                bookies = bookies(cluster, notExamined);
             }
             progress.comparing();
             HangingComparison hanging = check.run(suspects);
             return AuditReport.of(
                     options.address().metadataUrl(),
                     options.shard(),
-                    AuditScope.of(options.filter(), options.bookies()).with(options.topicEntries()),
+                    AuditScope.of(options.filter(), options.bookies())
+                            .with(options.topicEntries())
+                            .without(notExamined),
                     options.skipLostData(),
                     started,
                     Duration.between(started, clock.instant()),
@@ -82,13 +88,16 @@ record Audit(
     }
 
     /** Null if the metadata store does not list them, which must not cost the results of the logs. */
-    private static BookieStates bookies(ReadOnlyCluster cluster) throws InterruptedException {
+    private static BookieStates bookies(ReadOnlyCluster cluster, List<String> notExamined) throws InterruptedException {
         return Await.result(
                 cluster.copyChecks()
                         .registered()
                         .thenApply(BookieStates::of)
                         .orTimeout(BOOKIES_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-                        .exceptionally(unknown -> null),
+                        .exceptionally(failure -> {
+                            notExamined.add("whether enough bookies are writable for a load: " + Causes.text(failure));
+                            return null;
+                        }),
                 LIST_TIMEOUT);
     }
 
@@ -164,6 +173,7 @@ record Audit(
             throws InterruptedException {
         Map<String, LogReport> reports = new ConcurrentSkipListMap<>();
         int maxConcurrent = options.parallelism() + AHEAD;
+        Queue<RuntimeException> failures = new ConcurrentLinkedQueue<>();
         Semaphore slots = new Semaphore(maxConcurrent);
         for (FoundLog log : found) {
             acquire(slots, 1, reports, found.size());
@@ -173,11 +183,17 @@ record Audit(
             examined.whenComplete((report, failure) -> {
                 if (report != null) {
                     reports.put(report.log(), report);
+                } else {
+                    failures.add(new IllegalStateException("no report about log " + log.name(), failure));
                 }
                 slots.release();
             });
         }
         acquire(slots, maxConcurrent, reports, found.size());
+        if (!failures.isEmpty()) {
+            // A report without that log could give an all-clear.
+            throw failures.remove();
+        }
         return List.copyOf(reports.values());
     }
 

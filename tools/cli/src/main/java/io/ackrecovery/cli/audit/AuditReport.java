@@ -6,8 +6,10 @@ import io.ackrecovery.cli.audit.LogReport.Kind;
 import io.ackrecovery.cli.hanging.HangingComparison;
 import io.ackrecovery.operations.advice.BookieAdvice;
 import io.ackrecovery.operations.bookies.EmptiedBookies;
+import io.ackrecovery.operations.text.CheckResult;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -114,16 +116,45 @@ record AuditReport(
         return bookies != null && bookies.onlyRead();
     }
 
-    /** A log that would not load takes precedence over one that could not be read. */
+    /** Of the logs and the bookies, within the {@link #coverage}. */
+    CheckResult result() {
+        List<String> notExamined = new ArrayList<>();
+        if (unknown > 0) {
+            notExamined.add("whether the logs that could not be read would load");
+        }
+        if (emptiedBookies.notExamined() != null) {
+            notExamined.add("whether bookies have come back empty");
+        }
+        int findings = partial + stops + damagedSnapshots.size() + emptiedBookies.ledgers();
+        return CheckResult.of(findings + (hasOnlyReadOnlyBookies() ? 1 : 0), notExamined);
+    }
+
+    /** Clear if all logs were selected. Options and settings choose them, so this changes no exit code. */
+    CheckResult coverage() {
+        List<String> others = new ArrayList<>();
+        if (!scope.coversAllTopics()) {
+            others.add("Before you start stopped clients, audit without a filter.");
+        }
+        if (!shard.equals(Shard.ALL)) {
+            others.add("Before you start stopped clients, merge the results of all shards.");
+        }
+        if (scope.omitsTopicEntries()) {
+            others.add("Only brokers can examine the topics. Before you start stopped clients, load all topics, and"
+                    + " then run pulsar-admin ack-recovery find-hanging: docs/extensions.md#payload-processors");
+        }
+        return CheckResult.of(0, others);
+    }
+
     @JsonIgnore
     ExitCode exitCode() {
-        if (partial + stops > 0
-                || !damagedSnapshots.isEmpty()
-                || emptiedBookies.ledgers() > 0
-                || hasOnlyReadOnlyBookies()) {
+        return exitCode(result());
+    }
+
+    private static ExitCode exitCode(CheckResult result) {
+        if (result instanceof CheckResult.Finding) {
             return ExitCode.UNHEALTHY;
         }
-        return unknown > 0 || emptiedBookies.notExamined() != null ? ExitCode.UNREACHABLE : ExitCode.OK;
+        return result instanceof CheckResult.Clear ? ExitCode.OK : ExitCode.UNREACHABLE;
     }
 
     /**
@@ -132,10 +163,8 @@ record AuditReport(
      * also occur in a healthy Pulsar cluster.
      */
     ExitCode exitCodeWithHanging() {
-        if (!hanging.transactions().isEmpty() || logs.stream().anyMatch(LogReport::shared)) {
-            return ExitCode.UNHEALTHY;
-        }
-        return exitCode() == ExitCode.OK && !hanging.notKnown().isEmpty() ? ExitCode.UNREACHABLE : exitCode();
+        int shared = (int) logs.stream().filter(LogReport::shared).count();
+        return exitCode(result().and(hanging.result()).and(CheckResult.of(shared, List.of())));
     }
 
     /** With {@code --for-stock}. Documents of earlier versions do not say what a stock broker would do. */

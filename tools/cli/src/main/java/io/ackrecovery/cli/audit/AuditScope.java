@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * What an audit has examined; the components are fields of the JSON document, see {@code docs/json.md}.
@@ -51,6 +52,14 @@ record AuditScope(String topics, List<String> bookies, List<String> notExamined)
                         notExamined.stream()
                                 .map(what -> what.equals(OTHER_TOPICS) ? TopicEntries.LEFT_OUT : what)
                                 .toList());
+    }
+
+    /** Adds what a failure has left out. */
+    AuditScope without(List<String> failed) {
+        return new AuditScope(
+                topics,
+                bookies,
+                Stream.concat(notExamined.stream(), failed.stream()).toList());
     }
 
     boolean omitsTopicEntries() {

@@ -3,7 +3,6 @@ package io.ackrecovery.cli.audit;
 import io.ackrecovery.cli.Colors;
 import io.ackrecovery.cli.TerminalText;
 import io.ackrecovery.cli.audit.LogReport.Kind;
-import io.ackrecovery.cli.hanging.HangingComparison;
 import io.ackrecovery.cli.hanging.HangingTable;
 import io.ackrecovery.cli.internal.ReportText;
 import io.ackrecovery.cli.internal.TopicEntries;
@@ -17,6 +16,7 @@ import io.ackrecovery.operations.advice.OfflineAdvice;
 import io.ackrecovery.operations.advice.TieredStorageAdvice;
 import io.ackrecovery.operations.bookies.EmptiedBookies;
 import io.ackrecovery.operations.survey.LogFilter;
+import io.ackrecovery.operations.text.CheckResult;
 import io.ackrecovery.store.internal.Plural;
 import io.ackrecovery.supervisor.status.Gap;
 import java.io.PrintWriter;
@@ -87,12 +87,7 @@ final class AuditTable {
         hanging.print(report.hanging(), text.width());
 
         summary(report);
-        if (report.scope().omitsTopicEntries() && report.hanging().equals(HangingComparison.NONE)) {
-            out.println("No hanging transaction was found in subscriptions and coordinators.");
-            out.println("For loaded topics, run: pulsar-admin ack-recovery find-hanging");
-        } else {
-            hanging.printConclusion(report.hanging());
-        }
+        hanging.printConclusion(report.hanging(), report.coverage(), text.width());
     }
 
     private void printEmptiedBookies(AuditReport report) {
@@ -340,11 +335,7 @@ final class AuditTable {
             waiting("Not every log could be read: " + whyUnknown(report) + ".");
             return;
         }
-        String every = report.scope().coversAllTopics()
-                        && !report.scope().omitsTopicEntries()
-                        && report.shard().equals(Shard.ALL)
-                ? "Every transaction log"
-                : "Every examined log";
+        String every = report.coverage() instanceof CheckResult.Clear ? "Every transaction log" : "Every examined log";
         String condition = condition(report.bookies());
         long lacking = report.logs().stream()
                 .filter(log -> log.kind() == Kind.topic && !log.goneLedgers().isEmpty())
@@ -369,6 +360,10 @@ final class AuditTable {
         }
         if (report.logs().stream().anyMatch(LogReport::isWorseOnStock)) {
             waiting(every + " would load with the plug-in" + condition + ".");
+        } else if (report.result() instanceof CheckResult.Finding) {
+            bad(every + " would load" + condition + ", but bookies have come back empty.");
+        } else if (report.result() instanceof CheckResult.NotExamined open) {
+            waiting(every + " would load" + condition + ". Not known: " + String.join("; ", open.notExamined()) + ".");
         } else {
             text.sentences(
                     "", every + " would load" + condition + ".", condition.isEmpty() ? paint::good : paint::waiting);

@@ -56,6 +56,16 @@ record CoordinatedTransaction(
                 Set.copyOf(participants));
     }
 
+    /** As a coordinator loads an open transaction whose commit an operator has stored. */
+    CoordinatedTransaction overruled() {
+        return new CoordinatedTransaction(id, status, true, first, begun, due, participants);
+    }
+
+    /** No timeout ends a transaction in doubt, so it is late from the start. */
+    boolean isLate(Instant time) {
+        return inDoubt || wasDueBefore(time);
+    }
+
     boolean wasDueBefore(Instant time) {
         return due.filter(time::isAfter).isPresent();
     }

@@ -72,9 +72,11 @@ record Finding(
                                 .allMatch(hold -> hold.earliest().isPresent())))
                 .map(earliest ->
                         Math.max(atLeast, Duration.between(earliest, now).toSeconds()));
+        boolean isEarly =
+                logged.filter(open -> open.inDoubt() && !open.wasDueBefore(now)).isPresent();
         return HangingTransaction.of(
                 id,
-                kind,
+                isEarly ? HangingKind.IN_DOUBT : kind,
                 atLeast,
                 atMost.orElse(null),
                 why(),

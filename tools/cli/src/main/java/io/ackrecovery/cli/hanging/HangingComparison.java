@@ -1,5 +1,6 @@
 package io.ackrecovery.cli.hanging;
 
+import io.ackrecovery.operations.text.CheckResult;
 import io.ackrecovery.store.record.TxnId;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,11 @@ public record HangingComparison(List<HangingTransaction> transactions, List<Stri
                                 .anyMatch(one -> one.topic().equals(topic)))
                         .toList(),
                 notKnown);
+    }
+
+    /** For the logs that were compared. */
+    public CheckResult result() {
+        return CheckResult.of(transactions.size(), notKnown);
     }
 
     /** The ids of the hanging transactions. Pulsar's own command cannot abort them, or may contradict a decision. */

@@ -5,6 +5,8 @@ import io.ackrecovery.cli.internal.ReportText;
 import io.ackrecovery.operations.advice.Advice;
 import io.ackrecovery.operations.advice.EndAdvice;
 import io.ackrecovery.operations.hanging.Ruling;
+import io.ackrecovery.operations.text.CheckResult;
+import io.ackrecovery.store.internal.Plural;
 import java.io.PrintWriter;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -51,14 +53,31 @@ public record HangingTable(PrintWriter out, Colors paint, boolean all) {
         }
     }
 
-    public void printConclusion(HangingComparison report) {
-        int count = report.transactions().size();
-        if (count > 0) {
-            out.println(paint.bad(count == 1 ? "1 transaction is hanging." : count + " transactions are hanging."));
-        } else if (!report.notKnown().isEmpty()) {
-            out.println(paint.waiting("Whether transactions are hanging is not known."));
-        } else {
+    /**
+     * Operators start their clients on the sentence "No hanging transaction", so only a clear look at all logs has it.
+     *
+     * @param scope whether the report covers all logs; its reasons say what to do about the others
+     */
+    public void printConclusion(HangingComparison report, CheckResult scope, int width) {
+        CheckResult result = report.result().and(scope);
+        if (result instanceof CheckResult.Finding found) {
+            out.println(paint.bad(Plural.count(found.count(), "transaction is", "transactions are") + " hanging."));
+        } else if (result instanceof CheckResult.Clear) {
             out.println("No hanging transaction was found in the examined logs.");
+        } else if (report.result() instanceof CheckResult.Clear) {
+            out.println(paint.waiting("Nothing hangs in the examined logs. For the others, that is not known."));
+        } else {
+            out.println(paint.waiting("Whether transactions are hanging is not known."));
+        }
+        scope.notExamined().forEach(what -> new ReportText(out, width).sentences("", what));
+    }
+
+    /** For the report about one log, which is no all-clear. */
+    public void printConclusionOfOneLog(HangingComparison report) {
+        if (report.result() instanceof CheckResult.Clear) {
+            out.println("Nothing hangs in this log.");
+        } else {
+            printConclusion(report, CheckResult.CLEAR, ReportText.of(out).width());
         }
     }
 

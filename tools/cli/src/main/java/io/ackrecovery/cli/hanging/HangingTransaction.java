@@ -71,6 +71,7 @@ public record HangingTransaction(
                 switch (kind) {
                     case UNKNOWN_TO_COORDINATOR -> Fact.FORGOTTEN;
                     case OVERDUE -> decision == Decision.ABORT ? Fact.TIMED_OUT : Fact.IN_DOUBT;
+                    case IN_DOUBT -> Fact.IN_DOUBT;
                     case STUCK_COMMITTING -> Fact.COMMITTING;
                     case STUCK_ABORTING -> Fact.ABORTING;
                 });

@@ -55,7 +55,7 @@ final class Look {
     /**
      * Returns the findings ordered by transaction. Blocks.
      *
-     * @param late a transaction is late if it was due before this time
+     * @param late a transaction is late if it is in doubt, or was due before this time
      */
     List<Finding> at(Suspects suspects, Instant late) throws InterruptedException {
         Map<Long, Map<TxnId, CoordinatedTransaction>> coordinators = coordinators(suspects, late);
@@ -125,7 +125,7 @@ final class Look {
                 TxnId id, List<ParticipantId> openIn, Optional<CoordinatedTransaction> logged, Instant late) {
             Set<ParticipantId> participants = new HashSet<>(openIn);
             logged.ifPresent(transaction -> participants.addAll(transaction.participants()));
-            boolean isLate = logged.isPresent() && logged.get().wasDueBefore(late);
+            boolean isLate = logged.isPresent() && logged.get().isLate(late);
             return HangingKind.of(logged.map(CoordinatedTransaction::status), isLate)
                     .map(kind -> new Candidate(id, kind, logged, participants));
         }
@@ -151,7 +151,7 @@ final class Look {
                 notKnown.add(which + "its log was not read completely");
                 return CompletableFuture.completedFuture(null);
             }
-            return logs.coordinator(id, found -> suspects.admit(found.id(), found.wasDueBefore(late)))
+            return logs.coordinator(id, found -> suspects.admit(found.id(), found.isLate(late)))
                     .thenAccept(found -> read.put(
                             id, found.stream().collect(Collectors.toMap(CoordinatedTransaction::id, one -> one))))
                     .exceptionally(failure -> {

@@ -71,7 +71,7 @@ final class InspectTable {
         if (report.hanging() != null) {
             HangingTable hanging = new HangingTable(out, paint, true);
             hanging.print(report.hanging());
-            hanging.printConclusion(report.hanging());
+            hanging.printConclusionOfOneLog(report.hanging());
         }
         out.println(
                 switch (report.exitCode()) {

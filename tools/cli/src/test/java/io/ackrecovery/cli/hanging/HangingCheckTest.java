@@ -102,6 +102,14 @@ class HangingCheckTest {
         assertThat(check().transactions()).hasSize(1);
     }
 
+    @ParameterizedTest
+    @CsvSource({"-10000, IN_DOUBT", "30, OVERDUE"})
+    void aTransactionInDoubtHangsWhateverItsTimeout(int dueSecondsAgo, HangingKind kind) throws Exception {
+        log(Status.OPEN, true, dueSecondsAgo);
+
+        assertThat(check().transactions()).extracting(HangingTransaction::kind).containsExactly(kind);
+    }
+
     @Test
     void aStoredDecisionLeavesOneCommand() throws Exception {
         stored = Optional.of(Decision.COMMIT);

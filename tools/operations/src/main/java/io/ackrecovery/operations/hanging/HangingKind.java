@@ -11,7 +11,9 @@ public enum HangingKind {
     /** Open in its coordinator after its timeout. */
     OVERDUE,
     STUCK_COMMITTING,
-    STUCK_ABORTING;
+    STUCK_ABORTING,
+    /** In doubt before its timeout, which will not end it. Reports use this; {@link #of} calls it {@link #OVERDUE}. */
+    IN_DOUBT;
 
     /**
      * Classifies a transaction that is open somewhere. Needs the answer of the coordinator, or its whole log. A healthy

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.pulsar.metadata.api.MetadataStore;
 
 /**
@@ -57,6 +58,13 @@ public final class StoredLogs {
     public CompletableFuture<Optional<String>> text(String path) {
         return store.get(path)
                 .thenApply(found -> found.map(value -> new String(value.getValue(), StandardCharsets.UTF_8)));
+    }
+
+    /** The full keys below a key of the local metadata store. */
+    public CompletableFuture<Set<String>> paths(String parent) {
+        return store.getChildren(parent)
+                .thenApply(
+                        names -> names.stream().map(name -> parent + "/" + name).collect(Collectors.toSet()));
     }
 
     /** The matching topics, and the logs of their subscriptions and of coordinators. */

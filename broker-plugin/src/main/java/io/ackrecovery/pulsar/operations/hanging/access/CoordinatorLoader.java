@@ -6,6 +6,7 @@ import io.ackrecovery.pulsar.brokers.WebLink;
 import io.ackrecovery.pulsar.compat.Provider;
 import java.io.IOException;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.namespace.NamespaceEphemeralData;
@@ -62,16 +63,29 @@ public final class CoordinatorLoader implements AutoCloseable {
                                                                 "its broker has Pulsar's own provider, so a client with transactions must connect first"))));
     }
 
+    CompletableFuture<Boolean> isOwnedElsewhere(long id) {
+        return findOwner(SystemTopicNames.TRANSACTION_COORDINATOR_ASSIGN.getPartition((int) id))
+                .thenApply(owner -> owner.isPresent() && !isThisBroker(owner.get()));
+    }
+
     private CompletableFuture<NamespaceEphemeralData> ownerOf(TopicName assignment) {
-        NamespaceService namespaces = broker.getNamespaceService();
-        return calls.make(() -> namespaces.getBundleAsync(assignment).thenCompose(namespaces::getOwnerAsync))
+        return findOwner(assignment)
                 .thenApply(owner -> owner.orElseThrow(() -> new IllegalStateException("no broker owns it")));
+    }
+
+    private CompletableFuture<Optional<NamespaceEphemeralData>> findOwner(TopicName assignment) {
+        NamespaceService namespaces = broker.getNamespaceService();
+        return calls.make(() -> namespaces.getBundleAsync(assignment).thenCompose(namespaces::getOwnerAsync));
+    }
+
+    private boolean isThisBroker(NamespaceEphemeralData owner) {
+        return Objects.equals(owner.getHttpUrl(), broker.getWebServiceAddress())
+                && Objects.equals(owner.getHttpUrlTls(), broker.getWebServiceAddressTls());
     }
 
     /** Pulsar's own replay of a damaged log never ends. */
     private CompletableFuture<Boolean> hasOurProvider(NamespaceEphemeralData owner) {
-        if (Objects.equals(owner.getHttpUrl(), broker.getWebServiceAddress())
-                && Objects.equals(owner.getHttpUrlTls(), broker.getWebServiceAddressTls())) {
+        if (isThisBroker(owner)) {
             return CompletableFuture.completedFuture(Provider.COORDINATORS.isActive(broker.getConfiguration()));
         }
         return calls.make(() -> link.configurationOf(owner))

@@ -89,9 +89,18 @@ public record Coordinators(PulsarService broker, PulsarCalls calls, CoordinatorL
 
     /** Clients can send any id, and a broker would create a log for a coordinator that does not exist. */
     public CompletableFuture<Boolean> exists(long id) {
+        return count().thenApply(count -> id >= 0 && id < count);
+    }
+
+    public CompletableFuture<Integer> count() {
         return calls.make(() -> broker.getBrokerService()
                         .fetchPartitionedTopicMetadataAsync(SystemTopicNames.TRANSACTION_COORDINATOR_ASSIGN))
-                .thenApply(coordinators -> id >= 0 && id < coordinators.partitions);
+                .thenApply(coordinators -> coordinators.partitions);
+    }
+
+    /** Unlike a query of the coordinator, this assigns no bundle. */
+    public CompletableFuture<Boolean> isOwnedElsewhere(long id) {
+        return loader.isOwnedElsewhere(id);
     }
 
     /** Empty if the coordinator is not loaded. */

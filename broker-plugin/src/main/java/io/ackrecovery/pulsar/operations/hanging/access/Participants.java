@@ -43,10 +43,14 @@ public record Participants(PulsarService broker, PulsarCalls calls, UnloadedLogs
 
     /** Of the participants that it does not ask, finds out only what the metadata store shows. */
     public CompletableFuture<List<Participant>> of(TxnMeta transaction, int maxAsked) {
+        return of(transaction.id(), transaction.producedPartitions(), transaction.ackedPartitions(), maxAsked);
+    }
+
+    public CompletableFuture<List<Participant>> of(
+            TxnID transaction, List<String> topics, List<TransactionSubscription> subscriptions, int maxAsked) {
         List<Participant> all = Stream.concat(
-                        transaction.producedPartitions().stream()
-                                .map(topic -> new Participant(fullName(topic), null, NOT_ASKED, false)),
-                        transaction.ackedPartitions().stream()
+                        topics.stream().map(topic -> new Participant(fullName(topic), null, NOT_ASKED, false)),
+                        subscriptions.stream()
                                 .map(acked -> new Participant(
                                         fullName(acked.getTopic()), acked.getSubscription(), NOT_ASKED, false)))
                 .distinct()
@@ -54,7 +58,7 @@ public record Participants(PulsarService broker, PulsarCalls calls, UnloadedLogs
         return Stages.forEach(
                 IntStream.range(0, all.size()).boxed().toList(),
                 PulsarCalls.AT_ONCE,
-                index -> describe(transaction.id(), all.get(index), index < maxAsked));
+                index -> describe(transaction, all.get(index), index < maxAsked));
     }
 
     /** A coordinator keeps the spelling of the client, and accepts any text. */

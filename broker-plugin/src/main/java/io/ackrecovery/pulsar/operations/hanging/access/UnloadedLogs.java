@@ -8,6 +8,8 @@ import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
+import io.ackrecovery.log.internal.loss.Losses;
+import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.operations.hanging.Fact;
 import io.ackrecovery.operations.hanging.ForeignCoordinator;
 import io.ackrecovery.operations.hanging.Trace;
@@ -162,6 +164,26 @@ public record UnloadedLogs(PulsarService broker, PulsarCalls calls) {
                         : CompletableFuture.failedFuture(failure));
     }
 
+    /**
+     * The transactions that a load of this coordinator would put in doubt. Asks no bookie unless the log has a skip or a
+     * stored loss. Fails if the log cannot be read to its end.
+     */
+    public CompletableFuture<List<Unfinished>> inDoubt(long coordinator) {
+        String name = LogKind.logOfCoordinator(coordinator);
+        return calls.make(() -> open().thenCompose(logs -> logs.metadata().approved(name))
+                        .thenCombine(
+                                new StoredLosses(broker.getLocalMetadataStore()).of(name),
+                                (skips, losses) -> skips.isEmpty() && losses.equals(Losses.NONE)))
+                .thenCompose(isWhole -> isWhole
+                        ? CompletableFuture.completedFuture(List.of())
+                        : openBeforeLastSkip(coordinator, Optional.empty()).thenApply(open -> {
+                            if (!open.isComplete()) {
+                                throw new IllegalStateException("its log has a loss that is not skipped");
+                            }
+                            return open.inDoubt();
+                        }));
+    }
+
     /** @param withoutSkip the position for a log that has no skip; if empty, such a log is not read */
     private CompletableFuture<Open> openBeforeLastSkip(long coordinator, Optional<LogPosition> withoutSkip) {
         String name = LogKind.logOfCoordinator(coordinator);
@@ -201,10 +223,17 @@ public record UnloadedLogs(PulsarService broker, PulsarCalls calls) {
     /**
      * The open transactions of a coordinator.
      *
-     * @param earlier those that have begun before a given position
+     * @param inDoubt those that have begun before a given position
      * @param isComplete false if the log has a loss that is not skipped
      */
-    private record Open(List<TxnId> all, List<TxnId> earlier, boolean isComplete) {}
+    private record Open(List<TxnId> all, List<Unfinished> inDoubt, boolean isComplete) {
+
+        List<TxnId> earlier() {
+            return inDoubt.stream()
+                    .map(transaction -> transaction.records().get(0).txnId())
+                    .toList();
+        }
+    }
 
     private static CompletionStage<Open> openBefore(
             StoredLogs logs, PendingAckLog log, LogPosition position, Predicate<LogEntry> isWanted) {
@@ -221,11 +250,8 @@ public record UnloadedLogs(PulsarService broker, PulsarCalls calls) {
         });
     }
 
-    private static List<TxnId> inDoubt(CoordinatorTransactions replay) {
-        return replay.finish().stream()
-                .filter(Unfinished::inDoubt)
-                .map(transaction -> transaction.records().get(0).txnId())
-                .toList();
+    private static List<Unfinished> inDoubt(CoordinatorTransactions replay) {
+        return replay.finish().stream().filter(Unfinished::inDoubt).toList();
     }
 
     private static List<CoordinatorRecord> records(CoordinatorRecordReader reader, LogEntry entry) {

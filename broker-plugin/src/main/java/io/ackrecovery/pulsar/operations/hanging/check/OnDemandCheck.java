@@ -2,6 +2,7 @@ package io.ackrecovery.pulsar.operations.hanging.check;
 
 import io.ackrecovery.admin.hanging.HangingReport;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.operations.text.CheckResult;
 import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
 import io.ackrecovery.pulsar.operations.hanging.access.LoadedParticipant;
 import io.ackrecovery.pulsar.operations.hanging.access.ParticipantLocks;
@@ -10,6 +11,7 @@ import io.ackrecovery.pulsar.operations.hanging.access.Requests;
 import io.ackrecovery.pulsar.operations.hanging.evidence.EvidenceSearch;
 import io.ackrecovery.pulsar.runtime.Clocks;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,7 +24,8 @@ import org.apache.pulsar.client.api.transaction.TxnID;
 import org.jspecify.annotations.Nullable;
 
 /** The check that an operator asks for. Runs on the thread of {@link PulsarCalls}, and never during a periodic check. */
-public record OnDemandCheck(BrokerCheck check, Coordinators coordinators, EvidenceSearch search, Clocks clocks) {
+public record OnDemandCheck(
+        BrokerCheck check, Coordinators coordinators, AbsentCoordinators absent, EvidenceSearch search, Clocks clocks) {
 
     /** Before each pass. A healthy end of a transaction takes less. */
     private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -30,14 +33,22 @@ public record OnDemandCheck(BrokerCheck check, Coordinators coordinators, Eviden
     private static final int MAX_LISTED = 100;
 
     public CompletableFuture<HangingReport> run(@Nullable String off) {
-        return inDoubt().thenCompose(doubtful -> {
-            check.onDoubts(doubtful.stream().map(Requests::transaction).collect(Collectors.toSet()));
-            return look(off);
-        });
+        return refreshDoubts().thenCompose(refreshed -> look(off));
+    }
+
+    /** Tells the check which transactions the coordinators of this broker have in doubt. The periodic one needs that too. */
+    public CompletableFuture<Void> refreshDoubts() {
+        return inDoubt()
+                .thenAccept(doubtful -> check.onDoubts(
+                        doubtful.stream().map(Requests::transaction).collect(Collectors.toSet())));
     }
 
     private CompletableFuture<List<String>> inDoubt() {
-        return Stages.forEach(List.copyOf(coordinators.local().keySet()), PulsarCalls.AT_ONCE, search::inDoubt)
+        List<Long> inUse = coordinators.local().entrySet().stream()
+                .filter(each -> !each.getValue().unfinished().isEmpty())
+                .map(Map.Entry::getKey)
+                .toList();
+        return Stages.forEach(inUse, PulsarCalls.AT_ONCE, search::inDoubt)
                 .thenApplyAsync(
                         all -> all.stream().flatMap(List::stream).toList(),
                         search.calls().thread());
@@ -48,15 +59,21 @@ public record OnDemandCheck(BrokerCheck check, Coordinators coordinators, Eviden
         CompletableFuture<HangingReport> looked =
                 check.isTracking() ? pass(begun).thenCompose(first -> confirm(begun)) : check.look(open(), begun);
         return looked.thenCompose(found -> notExamined(found)
-                .thenApply(omitted -> new HangingReport(
-                        off,
-                        found.checkedAt(),
-                        found.count(),
-                        found.transactions(),
-                        found.notKnown(),
-                        found.incomplete(),
-                        found.pending(),
-                        omitted)));
+                .thenCombine(
+                        absent.find(open(), clocks.wall()),
+                        (omitted, stored) -> new HangingReport(
+                                off,
+                                found.checkedAt(),
+                                found.count() + (stored.result() instanceof CheckResult.Finding all ? all.count() : 0),
+                                Stream.concat(found.transactions().stream(), stored.listed().stream())
+                                        .sorted(Comparator.comparingLong(each -> -each.ageInMillis()))
+                                        .toList(),
+                                found.notKnown(),
+                                found.incomplete(),
+                                found.pending(),
+                                Stream.concat(stored.result().notExamined().stream(), omitted.stream())
+                                        .limit(MAX_LISTED)
+                                        .toList())));
     }
 
     private CompletableFuture<HangingReport> confirm(long begun) {

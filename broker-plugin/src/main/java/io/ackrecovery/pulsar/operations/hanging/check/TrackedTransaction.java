@@ -237,6 +237,13 @@ final class TrackedTransaction {
     }
 
     HangingReport.Hanging describe(List<LoadedParticipant> holders, long now, long wall) {
+        boolean isBeforeTimeout =
+                coordinatorAnswer.orElse(null) instanceof CoordinatorAnswer.Here here && here.isRunning(wall);
+        return describe(id, isBeforeTimeout ? HangingKind.IN_DOUBT : kind(), age(now, wall), evidence, holders);
+    }
+
+    static HangingReport.Hanging describe(
+            TxnID id, HangingKind kind, long age, TransactionEvidence evidence, List<LoadedParticipant> holders) {
         List<Participant> participants = evidence.participants(id, holders).stream()
                 .sorted(Comparator.comparing((Participant each) -> !each.cannotEnd())
                         .thenComparing(each -> !each.unserved()))
@@ -250,12 +257,10 @@ final class TrackedTransaction {
         TransactionEvidence all = evidence.andOpenIn(holders);
         Ruling ruling = all.ruling();
         EndCommands ends = ruling.commandParts(TxnIds.fromPulsar(id), topics, giveUp);
-        boolean isBeforeTimeout =
-                coordinatorAnswer.orElse(null) instanceof CoordinatorAnswer.Here here && here.isRunning(wall);
         return new HangingReport.Hanging(
                 id.toString(),
-                isBeforeTimeout ? Fact.IN_DOUBT.toString() : kind().toString(),
-                age(now, wall),
+                kind.toString(),
+                age,
                 ruling.decision().map(Decision::toString).orElse(null),
                 participants,
                 ends.commands(),

@@ -75,6 +75,18 @@ public record EvidenceSearch(
                 .thenCompose(found -> inListed(transaction, found).thenApply(found::and));
     }
 
+    /** The stored decisions, and what the last entries of these logs record. Needs nothing to be loaded. */
+    public CompletableFuture<TransactionEvidence> recorded(TxnID transaction, List<Participant> logs) {
+        TransactionEvidence listed = TransactionEvidence.of(Set.of()).with(logs);
+        return inListed(transaction, listed)
+                .thenCombine(inScalableCoordinator(transaction), Fact::union)
+                .thenCombine(keptOpen(transaction), Fact::union)
+                .thenCombine(
+                        calls.make(() -> decisions.get(transaction)),
+                        (found, stored) -> listed.and(found)
+                                .and(stored.map(Fact::ofOperator).stream().toList()));
+    }
+
     CompletableFuture<Set<Fact>> keptOpen(TxnID transaction) {
         return keptOpen(List.of(transaction)).thenApply(kept -> kept.isEmpty() ? Set.of() : Set.of(Fact.KEPT_OPEN));
     }

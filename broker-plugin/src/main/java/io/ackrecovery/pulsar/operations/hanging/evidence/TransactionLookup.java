@@ -24,7 +24,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.apache.pulsar.broker.PulsarService;
-import org.apache.pulsar.client.api.transaction.TxnID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,15 +108,6 @@ public final class TransactionLookup {
 
     /** The stored decisions, and what the last entries of these logs record. Reads from the bookies. */
     public CompletableFuture<Set<Fact>> recorded(TxnId transaction, List<Participant> logs) {
-        TxnID id = TxnIds.toPulsar(transaction);
-        TransactionEvidence listed = TransactionEvidence.of(Set.of()).with(logs);
-        return search.inListed(id, listed)
-                .thenCombine(search.inScalableCoordinator(id), Fact::union)
-                .thenCombine(search.keptOpen(id), Fact::union)
-                .thenCombine(
-                        search.calls().make(() -> search.decisions().get(id)),
-                        (found, stored) -> listed.and(found)
-                                .and(stored.map(Fact::ofOperator).stream().toList())
-                                .facts());
+        return search.recorded(TxnIds.toPulsar(transaction), logs).thenApply(TransactionEvidence::facts);
     }
 }

@@ -1,13 +1,15 @@
 // Shows what is wrong in the Pulsar cluster, and on request why the consumers of a topic get nothing.
 
 import {caution, element, groups, IS_BROKER, link, paragraphs, step} from "./finding.js";
-import {plural} from "./format.js";
+import {checkResult, plural} from "./format.js";
 import {request} from "./requests.js";
 
 const POLL_MILLIS = 10_000;
 const CONTROLS = "summary, button";
 
 const byId = (id) => document.getElementById(id);
+
+const resultOf = ({findings, incomplete}) => checkResult(findings.length, incomplete);
 
 const has = (items, {text}) => items.some((each) => each.text === text);
 
@@ -63,10 +65,13 @@ function skipButtons({skips}, previewSkip) {
   return [element("p", button)];
 }
 
-function result({findings, checked}) {
-  return findings.length > 0
-    ? groups(findings, ({scope, cause, steps}) => [scope, cause, steps.map(({text}) => text)]).map(block)
-    : [element("article", element("h3", "Found nothing that holds back its consumers in what was examined:"), ...paragraphs(checked))];
+function result(diagnosis) {
+  if (resultOf(diagnosis) === "finding") {
+    return groups(diagnosis.findings, ({scope, cause, steps}) => [scope, cause, steps.map(({text}) => text)]).map(block);
+  }
+  const headline = resultOf(diagnosis) === "clear" ? "Found nothing that holds back its consumers in what was examined:"
+    : "Whether anything holds back its consumers is not known, because some checks could not run. The others have no finding:";
+  return [element("article", element("h3", headline), ...paragraphs(diagnosis.checked))];
 }
 
 /** @param access headers() returns the headers of a request */
@@ -101,7 +106,8 @@ function healthLines({findings, checked, cautions = [], incomplete}, open, previ
     details.open = open.get(key) ?? findings.length === 1;
     return details;
   };
-  if (findings.length + incomplete.length === 0) {
+  const ended = resultOf({findings, incomplete});
+  if (ended === "clear") {
     return [line("healthy", [element("b", "Found nothing wrong in what was examined.")], paragraphs(checked)), ...paragraphs(cautions.map(caution))];
   }
   const lines = findings.map((found, index) => {
@@ -110,8 +116,9 @@ function healthLines({findings, checked, cautions = [], incomplete}, open, previ
     return line(`${found.cause} ${earlier.length}`, [element("b", found.summary), " ", cause.text],
       explanation([found], details, (each) => skipButtons(each, previewSkip)));
   });
-  return [element("h2", `${plural(findings.length, "finding", "findings")} in the Pulsar cluster`), ...lines,
-    ...paragraphs([...cautions.map(caution), ...incomplete])];
+  const title = ended === "finding" ? `${plural(findings.length, "finding", "findings")} in the Pulsar cluster`
+    : "Whether anything is wrong in the Pulsar cluster is not known";
+  return [element("h2", title), ...lines, ...paragraphs([...cautions.map(caution), ...incomplete])];
 }
 
 /**
@@ -140,7 +147,7 @@ export function watchHealth(access, previewSkip) {
     const focused = [...section.querySelectorAll(CONTROLS)].indexOf(document.activeElement);
     // The page asks for a token.
     section.hidden = status === 401;
-    section.dataset.state = ok && body.findings.length + body.incomplete.length === 0 ? "healthy" : "unhealthy";
+    section.dataset.state = ok && resultOf(body) === "clear" ? "healthy" : "unhealthy";
     section.replaceChildren(...(ok ? healthLines(body, open, previewSkip) : paragraphs([`The health of the Pulsar cluster is not known: ${body.error}`])));
     section.querySelectorAll(CONTROLS)[focused]?.focus({preventScroll: true});
   }

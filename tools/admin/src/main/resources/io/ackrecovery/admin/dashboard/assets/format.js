@@ -112,3 +112,8 @@ export async function json(response) {
   const type = response.headers.get("Content-Type") ?? "";
   return type.startsWith("application/json") ? response.json() : {error: `The server answered ${response.status} ${response.statusText}`};
 }
+
+/** How a check has ended, as the tools' CheckResult. Only "clear" may give an all-clear. */
+export function checkResult(findings, notExamined) {
+  return findings > 0 ? "finding" : notExamined.length > 0 ? "not examined" : "clear";
+}

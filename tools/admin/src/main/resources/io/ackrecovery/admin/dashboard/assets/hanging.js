@@ -1,7 +1,7 @@
 // The hanging transactions of one broker or all, with the commands that end them.
 
 import {caution, element, groups, link, paragraphs, step} from "./finding.js";
-import {plural, shortName, span, topicName} from "./format.js";
+import {checkResult, plural, shortName, span, topicName} from "./format.js";
 import {request} from "./requests.js";
 import {addMissing, missingText, reportUrl} from "./scope.js";
 
@@ -59,15 +59,27 @@ async function causeItem(access, same) {
     transactions);
 }
 
-function notes({count, transactions, notKnown, incomplete, missing}) {
+/** What the checks have left out. A check that is off is no failure, so it counts only beside other results. */
+function notExamined(report) {
+  const checks = report.checks ? Object.entries(report.checks) : [["this broker", report]];
+  const failed = [
+    ...[missingText(addMissing({missing: report.missing}))].filter(Boolean),
+    ...(report.incomplete ? ["Not all transactions were checked; raise ackRecoveryHangingMaxTransactions."] : []),
+    ...report.notKnown.map((each) =>
+      `Not known: ${plural(each.transactions, "old transaction", "old transactions")} of coordinator ${each.coordinator}: ${each.reason}.`),
+    ...checks.flatMap(([broker, check]) => (check.notExamined ?? []).map((what) => `Not examined on ${broker}: ${what}.`)),
+  ];
+  const off = checks.filter(([, check]) => check.off).length;
+  return off > 0 && report.count + failed.length > 0 ? [...failed, `The check is off on ${plural(off, "broker", "brokers")}.`] : failed;
+}
+
+function notes(report) {
+  const {count, transactions} = report;
   const repeated = new Set(transactions.map((each) => each.transaction)).size < transactions.length;
   return [
-    ...[missingText(addMissing({missing}))].filter(Boolean),
     ...(repeated ? ["Several brokers list the same transaction; pulsar-admin ack-recovery find-hanging combines their facts."] : []),
     ...(count > transactions.length ? ["Only the oldest are listed."] : []),
-    ...(incomplete ? ["Not all transactions were checked; raise ackRecoveryHangingMaxTransactions."] : []),
-    ...notKnown.map((each) =>
-      `Not known: ${plural(each.transactions, "old transaction", "old transactions")} of coordinator ${each.coordinator}: ${each.reason}.`),
+    ...notExamined(report),
   ].join(" ");
 }
 
@@ -78,9 +90,11 @@ export async function watchHanging(access) {
     // The feed reports lost connections.
     const {ok, body} = await request(access, "GET", reportUrl("hanging"));
     if (ok) {
-      byId("hanging").hidden = body.count === 0 && notes(body) === "";
+      const ended = checkResult(body.count, notExamined(body));
+      byId("hanging").hidden = ended === "clear";
       const where = !body.missing ? "this broker" : body.complete ? "all brokers" : "the brokers that answered";
-      byId("hanging-title").textContent = `${plural(body.count, "hanging transaction", "hanging transactions")} on ${where}`;
+      byId("hanging-title").textContent = ended === "not examined" ? "Whether transactions hang is not known"
+        : `${plural(body.count, "hanging transaction", "hanging transactions")} on ${where}`;
       byId("hanging-note").textContent = notes(body);
       // A redraw would drop the selection of a command.
       const text = JSON.stringify(body.transactions.map((each) => ({...each, ageInMillis: 0})));
