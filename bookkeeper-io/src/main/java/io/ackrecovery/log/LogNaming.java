@@ -3,7 +3,6 @@ package io.ackrecovery.log;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -23,9 +22,6 @@ public enum LogNaming {
 
     public static final String SUFFIX = "__transaction_pending_ack";
 
-    /** Nothing can be stored under these names, and ZooKeeper refuses to look them up. */
-    private static final Set<String> INVALID = Set.of("", ".", "..");
-
     /**
      * A subscription.
      *
@@ -38,7 +34,10 @@ public enum LogNaming {
             return TopicNames.encode(subscription);
         }
 
-        /** Exists in the metadata store if the subscription exists and is durable. */
+        /**
+         * Exists in the metadata store if the subscription exists and is durable. ZooKeeper refuses the path if a name
+         * is {@code .} or {@code ..}.
+         */
         public String cursorPath() {
             return "/managed-ledgers/" + TopicNames.managedLedgerOf(topic) + "/" + cursor();
         }
@@ -75,9 +74,7 @@ public enum LogNaming {
 
     private boolean canOwn(Owner owner, String log) {
         try {
-            String topic = TopicNames.managedLedgerOf(owner.topic());
-            return !INVALID.contains(owner.subscription())
-                    && !INVALID.contains(topic.substring(topic.lastIndexOf('/') + 1))
+            return !owner.subscription().isEmpty()
                     && log(owner.topic(), owner.subscription()).equals(log);
         } catch (IllegalArgumentException noTopic) {
             return false;

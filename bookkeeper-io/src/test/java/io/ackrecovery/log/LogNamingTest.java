@@ -17,6 +17,9 @@ class LogNamingTest {
         "PLAIN, slash, eu/, public/default/slash-eu/persistent/",
         "PLAIN, t/n/o, 100%, t/n/persistent/o-100%25",
         "PLAIN, persistent://t/cluster/n/o, s, t/cluster/n/persistent/o-s",
+        "PLAIN, dots, .., public/default/persistent/dots-..",
+        "ENCODED, dot, ., public/default/persistent/dot-.",
+        "ENCODED, .., b, public/default/persistent/..-b",
         "ENCODED, slash, eu/billing, public/default/persistent/slash-eu%252Fbilling",
         "ENCODED, colon, eu:billing, public/default/persistent/colon-eu%253Abilling",
         "ENCODED, persistent://t-1/n-1/my topic, my sub, t-1/n-1/persistent/my+topic-my%2Bsub"
@@ -28,8 +31,7 @@ class LogNamingTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"", "a-b", "t/n/persistent/a-%", "t/n/persistent/ab", "t/n/other/a-b", "t/n/persistent/..-b"})
+    @ValueSource(strings = {"", "a-b", "t/n/persistent/a-%", "t/n/persistent/ab", "t/n/other/a-b", "t/n/persistent/a-"})
     void otherNamesHaveNoOwner(String name) {
         assertThat(LogNaming.possibleOwners(name + LogNaming.SUFFIX)).isEmpty();
     }

@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.pendingack;
 
 import io.ackrecovery.log.LogNaming;
+import io.ackrecovery.log.internal.StoredKeys;
 import io.ackrecovery.log.internal.writes.LogProperties;
 import io.ackrecovery.pulsar.logs.RefusedSubscriptions;
 import io.ackrecovery.pulsar.logs.SubscriptionName;
@@ -61,10 +62,8 @@ record LogClaims(PulsarService broker, BrokerSupervision recovery) {
 
     private CompletableFuture<List<SubscriptionName>> existing(List<SubscriptionName> names) {
         List<CompletableFuture<Optional<SubscriptionName>>> lookups = names.stream()
-                .map(name -> broker.getLocalMetadataStore()
-                        // Unlike exists, a get shares its request with other reads.
-                        .get(name.cursorPath())
-                        .thenApply(cursor -> cursor.map(found -> name)))
+                .map(name -> StoredKeys.exists(broker.getLocalMetadataStore(), name.cursorPath())
+                        .thenApply(exists -> Optional.of(name).filter(any -> exists)))
                 .toList();
         return CompletableFuture.allOf(lookups.toArray(CompletableFuture<?>[]::new))
                 .thenApply(all -> lookups.stream()

@@ -12,6 +12,8 @@ class SubscriptionNameTest {
     @CsvSource({
         "orders, eu-billing, orders-eu, billing",
         "orders-partition-0, 1-billing, orders-partition-0-1, billing",
+        "orders, billing-.., orders-billing, ..",
+        ".-orders, billing, ., orders-billing",
         "orders, eu-my sub/1, orders-eu, my sub/1"
     })
     void namesWithTheSameLogFindEachOther(String topic, String subscription, String otherTopic, String otherName) {
@@ -24,7 +26,7 @@ class SubscriptionNameTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"orders, billing", "-orders, billing-", ".-orders, billing-..", "orders-100%, billing"})
+    @CsvSource({"orders, billing", "-orders, billing-", "orders-100%, billing"})
     void namesThatCannotExistAreLeftOut(String topic, String subscription) {
         assertThat(new SubscriptionName(NAMESPACE + topic, subscription).withSameLog())
                 .isEmpty();

@@ -8,6 +8,7 @@ import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.log.bookkeeper.FailureClassifier;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
+import io.ackrecovery.log.internal.StoredKeys;
 import io.ackrecovery.operations.survey.FoundLog.Subscription;
 import java.util.Collection;
 import java.util.Comparator;
@@ -218,7 +219,7 @@ final class LogDirectory {
         return Stages.forEach(
                         possible,
                         1,
-                        owner -> store.exists(owner.cursorPath())
+                        owner -> StoredKeys.exists(store, owner.cursorPath())
                                 .thenApply(exists -> exists ? List.of(owner) : List.<Owner>of()))
                 .thenApply(LogDirectory::flatten);
     }

@@ -7,6 +7,7 @@ import io.ackrecovery.log.LogNaming;
 import io.ackrecovery.log.LogNaming.Owner;
 import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.log.bookkeeper.BufferSnapshots;
+import io.ackrecovery.log.internal.StoredKeys;
 import io.ackrecovery.operations.survey.FoundLog.Subscription;
 import io.ackrecovery.operations.survey.ParticipantLog.Missing;
 import io.ackrecovery.operations.survey.ParticipantLog.Present;
@@ -49,7 +50,7 @@ record ParticipantLookup(MetadataStore store, BufferSnapshots snapshots) {
     private CompletableFuture<ParticipantLog> ofSubscription(Owner owner, String managedLedger) {
         Subscription subscription =
                 new Subscription(owner.topic(), owner.subscription(), managedLedger, owner.cursor());
-        return store.exists(owner.cursorPath())
+        return StoredKeys.exists(store, owner.cursorPath())
                 .thenCompose(exists -> exists
                         ? firstOf(LogNaming.possibleLogs(owner.topic(), owner.subscription()), subscription)
                         : completedFuture(Missing.SUBSCRIPTION));
