@@ -19,6 +19,7 @@ final class PluginLoader extends ClassLoader {
             "io.ackrecovery.pulsar.compat.",
             "org.apache.pulsar.",
             "org.apache.bookkeeper.",
+            "org.apache.zookeeper.",
             "org.apache.commons.lang3.",
             "io.netty.",
             "org.asynchttpclient.",

@@ -215,7 +215,7 @@ final class CoordinatorLoadRequest implements LoadRequest {
             used.add(last.getLedgerId());
         }
         store.numbers().expect(last.getLedgerId());
-        LastLedgerRecovery recovery = new LastLedgerRecovery(client, broker.getLocalMetadataStore(), log);
+        LastLedgerRecovery recovery = new LastLedgerRecovery(client, log);
         CompletableFuture<EndRuling> examined = recovery.examine(last)
                 .thenCompose(ruling -> hadAppend ? storeLostEnd(ruling) : CompletableFuture.completedFuture(ruling));
         return examined.thenCompose(ruling -> {

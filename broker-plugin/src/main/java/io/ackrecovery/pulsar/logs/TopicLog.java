@@ -107,8 +107,7 @@ public record TopicLog(
         return stored.ledgers(name)
                 .thenCompose(all -> ledgers.client()
                         .getLedgerMetadata(all.get(all.size() - 1).id()))
-                .thenCompose(new LastLedgerRecovery(
-                        ledgers.client(), broker.getPulsar().getLocalMetadataStore(), name)::examine)
+                .thenCompose(new LastLedgerRecovery(ledgers.client(), name)::examine)
                 .thenApply(ruling -> ruling.verdict() == Verdict.TRUSTED);
     }
 

@@ -146,8 +146,7 @@ final class SubscriptionLoadRequest implements LoadRequest {
     }
 
     private CompletableFuture<Void> recoverEnd(BookKeeper client, LedgerMetadata last) {
-        LastLedgerRecovery end =
-                new LastLedgerRecovery(client, subscription.broker().getLocalMetadataStore(), log());
+        LastLedgerRecovery end = new LastLedgerRecovery(client, log());
         return end.examine(last)
                 .thenCompose(ruling -> awaitsLog() ? end.recover(ruling) : CompletableFuture.completedFuture(null));
     }

@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.runtime;
 
+import io.ackrecovery.log.internal.loss.BookKeeperMetadata;
 import io.ackrecovery.pulsar.checkpoint.CheckpointSettings;
 import io.ackrecovery.pulsar.compat.Provider;
 import io.ackrecovery.pulsar.guard.Guard;
@@ -37,6 +38,11 @@ public final class ActiveFeatures implements BiFunction<ServiceConfiguration, Co
             warnings.accept("ackRecoveryBrokerReplayOnly=true turns off the guards against Pulsar's deadlock and lost"
                     + " commits, and the check for hanging transactions: remove it, unless you are ruling out a guard");
         }
+        if (!BookKeeperMetadata.showsTimes(bookKeeperUri(conf))) {
+            warnings.accept(
+                    "The protection against bookies that come back empty is off, because BookKeeper's metadata"
+                            + " store does not show the age of cookies, as with etcd: never start an empty bookie under its old id");
+        }
         if (settings.cluster().enabled()) {
             checkCluster(settings.cluster(), clock.instant(), warnings);
             warnAboutAddress(settings.cluster().bindAddress(), conf, warnings);
@@ -45,6 +51,10 @@ public final class ActiveFeatures implements BiFunction<ServiceConfiguration, Co
         String small = budget(settings, 256L << 20);
         String large = budget(settings, 2L << 30);
         return describe(settings, conf, small.equals(large) ? small : small + "(-Xmx256m)," + large + "(-Xmx2g)");
+    }
+
+    private static String bookKeeperUri(ServiceConfiguration conf) {
+        return conf.getProperties().getProperty("bookkeeper_metadataServiceUri", conf.getBookkeeperMetadataStoreUrl());
     }
 
     private static void checkCluster(ClusterSettings cluster, Instant now, Consumer<String> warnings) {

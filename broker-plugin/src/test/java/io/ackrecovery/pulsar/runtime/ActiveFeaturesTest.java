@@ -103,6 +103,27 @@ class ActiveFeaturesTest {
         assertThat(warnings).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "zk:a:2181, , false",
+        "a:2181, , false",
+        "rocksdb:data, , false",
+        "etcd:http://a:2379, zk+hierarchical://b:2181/ledgers, false",
+        "oxia://a:6648/broker, metadata-store:oxia://a:6648/bookkeeper, false",
+        "etcd:http://a:2379, , true",
+        "zk:a:2181, metadata-store:etcd:http://b:2379, true",
+        "zk:a:2181, etcd+hierarchical://b:2379/ledgers, true"
+    })
+    void aStoreThatCannotShowAnEmptiedBookieIsAWarning(String ofBrokers, String ofBookKeeper, boolean isOff) {
+        conf.setMetadataStoreUrl(ofBrokers);
+        conf.setBookkeeperMetadataServiceUri(ofBookKeeper);
+        List<String> warnings = new ArrayList<>();
+
+        new ActiveFeatures().apply(conf, warnings::add);
+
+        assertThat(warnings).hasSize(isOff ? 1 : 0).allMatch(line -> line.contains("come back empty is off"));
+    }
+
     @Test
     void lazyCursorRecoveryIsAWarning() {
         conf.setLazyCursorRecovery(true);

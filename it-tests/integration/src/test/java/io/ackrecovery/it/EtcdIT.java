@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ackrecovery.it.support.AuditDocument;
 import io.ackrecovery.it.support.Bookies;
 import io.ackrecovery.it.support.BrokerCluster;
@@ -14,6 +15,7 @@ import io.ackrecovery.it.support.RecoveryResource;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SubscriptionLogs;
 import io.ackrecovery.it.support.TransactionClient;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,6 +56,13 @@ class EtcdIT {
             Transaction open;
             try (RunningBroker broker = BrokerCluster.runOn(etcd.metadataUrl(), BrokerCluster::serveApi)) {
                 open = acknowledgeInBothTopics(broker.client());
+                assertThat(new ObjectMapper()
+                                .readTree(URI.create(broker.api() + "/api/v1/diagnosis/cluster")
+                                        .toURL()
+                                        .openStream())
+                                .get("incomplete")
+                                .toString())
+                        .contains("come back empty", "protection is off");
                 long lost = broker.ledgersOfLog(DAMAGED).get(1);
                 broker.unload(DAMAGED);
                 broker.unload(HEALTHY);

@@ -58,7 +58,14 @@ class OtherClustersIT {
                 Bookies bookies = new Bookies(etcd.metadataUrl())) {
             write(bookies.bookKeeper().newManagedLedgerFactory(bookies.client()), config(bookies));
 
-            assertLoads(audit("--metadata-url", etcd.metadataUrl()));
+            try (JavaProcess process = JavaProcess.audit(folder, "--metadata-url", etcd.metadataUrl())) {
+                assertThat(process.awaitExit()).as("%s", process.err()).isZero();
+                assertThat(process.err()).isEmpty();
+                AuditDocument audit = AuditDocument.of(process.out());
+                assertLoads(audit);
+                assertThat(audit.root().at("/emptiedBookies/notExamined").asText())
+                        .contains("protection is off");
+            }
         }
     }
 

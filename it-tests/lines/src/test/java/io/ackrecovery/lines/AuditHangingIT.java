@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Coordinators;
 import io.ackrecovery.it.support.HangingCases;
+import io.ackrecovery.it.support.MetadataLayout;
 import io.ackrecovery.it.support.OperatorShell;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RecoveryResource;
@@ -44,7 +45,7 @@ class AuditHangingIT {
 
     @Test
     void thePrintedCommandsReleaseExactlyTheRightMessages() throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster()) {
+        try (BrokerCluster cluster = BrokerCluster.with(MetadataLayout.selected(), 1, null)) {
             List<TxnID> left = leaveTransactions(cluster);
             Instant timedOut = Instant.now().plus(SHORT_TIMEOUT);
             try (PulsarService broker = cluster.start(BrokerCluster.OURS, AuditHangingIT::configure)) {
@@ -93,7 +94,7 @@ class AuditHangingIT {
     @Test
     void aRefusedCumulativeAcknowledgementHoldsNothing() throws Exception {
         String topic = TOPIC + "refused";
-        try (BrokerCluster cluster = new BrokerCluster()) {
+        try (BrokerCluster cluster = BrokerCluster.with(MetadataLayout.selected(), 1, null)) {
             try (RunningBroker stock = cluster.run(BrokerCluster.STOCK, BrokerCluster::useDefaults);
                     Consumer<Integer> consumer = stock.client().subscribe(topic, SubscriptionType.Exclusive)) {
                 stock.client().produce(topic, 3);

@@ -11,6 +11,7 @@ import io.ackrecovery.it.support.DamagedLogs;
 import io.ackrecovery.it.support.DamagedLogs.Expected;
 import io.ackrecovery.it.support.JavaProcess;
 import io.ackrecovery.it.support.ManySubscriptions;
+import io.ackrecovery.it.support.MetadataLayout;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SubscriptionLogs;
 import io.ackrecovery.it.support.TransactionClient;
@@ -28,6 +29,8 @@ import org.apache.pulsar.client.api.transaction.TxnID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The command line reads the Pulsar cluster of a stock broker. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
@@ -42,10 +45,11 @@ class AuditIT {
     @TempDir
     private Path folder;
 
-    @Test
-    void theAuditFindsSevenKindsOfDamage() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void theAuditFindsSevenKindsOfDamage(MetadataLayout layout) throws Exception {
         // An entry with a single copy on one of two bookies can be lost.
-        try (BrokerCluster cluster = new BrokerCluster(2);
+        try (BrokerCluster cluster = BrokerCluster.with(layout, 2, null);
                 RunningBroker stock =
                         cluster.run(BrokerCluster.STOCK, conf -> conf.setManagedLedgerDefaultEnsembleSize(2))) {
             try (Consumer<Integer> consumer = stock.client().subscribe(TOPIC)) {
@@ -70,7 +74,7 @@ class AuditIT {
 
     @Test
     void theSuggestedCommandsAbortATransactionAndDeleteAnOrphan() throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster();
+        try (BrokerCluster cluster = BrokerCluster.with(MetadataLayout.selected(), 1, null);
                 RunningBroker stock = cluster.run(BrokerCluster.STOCK)) {
             try (Consumer<Integer> consumer = stock.client().subscribe(TOPIC)) {
                 stock.client().produce(TOPIC, 5);
@@ -107,7 +111,7 @@ class AuditIT {
 
     @Test
     void theTableExplainsMissingLedgersOfACoordinatorAndOfSnapshots() throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster();
+        try (BrokerCluster cluster = BrokerCluster.with(MetadataLayout.selected(), 1, null);
                 RunningBroker broker = cluster.run(BrokerCluster.OURS, SnapshotNamespace::configure)) {
             Coordinators coordinators = Coordinators.of(broker.broker());
             TxnID open = coordinators.begin(0);
@@ -123,8 +127,8 @@ class AuditIT {
             coordinators.unload(0);
             broker.broker().getBookKeeperClient().deleteLedger(lost);
 
-            try (JavaProcess audit = JavaProcess.ackRecovery(
-                    folder, "audit", "--connect-timeout=1m", "--metadata-url=" + cluster.metadataUrl())) {
+            try (JavaProcess audit =
+                    JavaProcess.ackRecovery(folder, "audit", "--connect-timeout=1m", cluster.connectOption(folder))) {
                 assertThat(audit.awaitExit()).isEqualTo(2);
                 assertThat(String.join("\n", audit.out()))
                         .containsPattern("loads .*__transaction_log_0\n +missing: +ledger " + lost
@@ -139,8 +143,8 @@ class AuditIT {
     }
 
     private AuditDocument audit(BrokerCluster cluster, int exitCode) throws Exception {
-        try (JavaProcess process = JavaProcess.audit(
-                Files.createTempDirectory(folder, "audit"), "--metadata-url", cluster.metadataUrl())) {
+        try (JavaProcess process =
+                JavaProcess.audit(Files.createTempDirectory(folder, "audit"), cluster.connectOption(folder))) {
             assertThat(process.awaitExit()).isEqualTo(exitCode);
             return AuditDocument.of(process.out());
         }

@@ -19,7 +19,7 @@ record AuditedHanging(BrokerCluster cluster, Path folder) {
     JsonNode run(Set<Integer> exitCodes, String... command) throws Exception {
         List<String> arguments = new ArrayList<>(List.of(command));
         arguments.addAll(List.of(
-                "--metadata-url=" + cluster.metadataUrl(),
+                cluster.connectOption(folder),
                 "--connect-timeout=1m",
                 "--output=json",
                 "--hanging-after=0s",

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.FullDisks;
+import io.ackrecovery.it.support.MetadataLayout;
 import io.ackrecovery.it.support.OperatorShell;
 import io.ackrecovery.it.support.RepairResource;
 import io.ackrecovery.it.support.RunningBroker;
@@ -43,10 +44,10 @@ final class DoomedBookies implements AutoCloseable {
     static final List<Integer> STRIPED = List.of(0, 1, 2);
     private static final List<Integer> ALL = List.of(0, 1, 2, 3, 4);
 
-    private final BrokerCluster cluster = new BrokerCluster(ALL.size());
+    private final BrokerCluster cluster;
     private RunningBroker broker;
     private final Set<Integer> stopped = new TreeSet<>();
-    private final List<String> ids = cluster.bookieIds();
+    private final List<String> ids;
 
     /** Changes the settings of one start of the broker. */
     interface Settings {
@@ -58,6 +59,12 @@ final class DoomedBookies implements AutoCloseable {
     }
 
     DoomedBookies(Settings settings) throws Exception {
+        this(MetadataLayout.selected(), settings);
+    }
+
+    DoomedBookies(MetadataLayout layout, Settings settings) throws Exception {
+        cluster = BrokerCluster.with(layout, ALL.size(), null);
+        ids = cluster.bookieIds();
         setWritable(SAFE);
         start(settings);
         // Loads the coordinator on the safe bookies.
@@ -201,7 +208,7 @@ final class DoomedBookies implements AutoCloseable {
 
     /** The cookies are created again afterwards. */
     void withoutCookies(List<Integer> bookies, Callable<?> steps) throws Exception {
-        MetadataStore store = broker.broker().getLocalMetadataStore();
+        MetadataStore store = cluster.bookKeeperStore();
         Map<String, byte[]> cookies = new HashMap<>();
         for (int bookie : bookies) {
             String path = "/ledgers/cookies/" + ids.get(bookie);

@@ -21,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 import org.apache.bookkeeper.client.BookKeeper.DigestType;
 import org.apache.bookkeeper.client.LedgerHandle;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
-import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
@@ -52,7 +51,7 @@ class EmptyBookiesIT {
                     TransactionClient.ack(consumer, transaction, 3);
                 }
             }
-            crash(cluster);
+            cluster.crash(TOPIC);
 
             coordinators.loadEventually(0);
             long number = transaction.getTxnID().getLeastSigBits();
@@ -71,7 +70,7 @@ class EmptyBookiesIT {
                     .containsExactly(restore(cluster.ids.subList(0, 1)));
 
             // This time, the open ledger has no entry.
-            crash(cluster);
+            cluster.crash(TOPIC);
             coordinators.loadEventually(0);
             assertThat(coordinators.begin(0).getLeastSigBits()).isEqualTo(number + 1);
         }
@@ -117,27 +116,6 @@ class EmptyBookiesIT {
             assertThat(broker.loaded(TOPIC).getTransactionBuffer().getOngoingTxnCount())
                     .isOne();
         }
-    }
-
-    /** Empties a bookie. The last ledgers of the logs stay open. */
-    private static void crash(FragileCluster cluster) throws Exception {
-        List<LedgerMetadata> open = new ArrayList<>();
-        for (ManagedLedger log : cluster.broker
-                .broker()
-                .getDefaultManagedLedgerFactory()
-                .getManagedLedgers()
-                .values()) {
-            if (log.getName().equals(Coordinators.log(0)) || log.getName().endsWith("__transaction_pending_ack")) {
-                open.add(cluster.metadata(log.getLedgersInfo().lastKey()));
-            }
-        }
-        cluster.broker.unload(TOPIC);
-        Coordinators.of(cluster.broker.broker()).unload(0);
-        for (LedgerMetadata ledger : open) {
-            Pause.until(() -> cluster.metadata(ledger.getLedgerId()).isClosed());
-            cluster.store(ledger);
-        }
-        cluster.replaceDisk(0);
     }
 
     /** BookKeeper's own recovery is right only if the bookie with the copy answers first. */

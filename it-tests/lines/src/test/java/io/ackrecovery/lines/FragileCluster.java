@@ -3,11 +3,15 @@ package io.ackrecovery.lines;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.Coordinators;
 import io.ackrecovery.it.support.JavaProcess;
+import io.ackrecovery.it.support.MetadataLayout;
+import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -15,6 +19,7 @@ import java.util.stream.Stream;
 import org.apache.bookkeeper.client.LedgerMetadataBuilder;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.meta.LedgerManager;
+import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.net.BookieId;
 import org.apache.commons.io.FileUtils;
 import org.apache.pulsar.broker.ServiceConfiguration;
@@ -32,10 +37,16 @@ final class FragileCluster implements AutoCloseable {
         this(folder, running, ackQuorum, conf -> {});
     }
 
-    /** One further bookie is gone with its cookie, so that no tool counts it as down. */
     FragileCluster(Path folder, int running, int ackQuorum, Consumer<ServiceConfiguration> settings) throws Exception {
+        this(MetadataLayout.selected(), folder, running, ackQuorum, settings);
+    }
+
+    /** One further bookie is gone with its cookie, so that no tool counts it as down. */
+    FragileCluster(
+            MetadataLayout layout, Path folder, int running, int ackQuorum, Consumer<ServiceConfiguration> settings)
+            throws Exception {
         this.folder = folder;
-        storage = new BrokerCluster(running + 1, folder.resolve("data"));
+        storage = BrokerCluster.with(layout, running + 1, folder.resolve("data"));
         ids = storage.bookieIds();
         storage.stopBookie(running);
         broker = storage.run(BrokerCluster.OURS, conf -> {
@@ -54,8 +65,7 @@ final class FragileCluster implements AutoCloseable {
 
     private void destroyDisk(int bookie) throws Exception {
         FileUtils.cleanDirectory(folder.resolve("data/bookies" + bookie).toFile());
-        broker.broker()
-                .getLocalMetadataStore()
+        storage.bookKeeperStore()
                 .delete("/ledgers/cookies/" + ids.get(bookie), Optional.empty())
                 .get();
     }
@@ -64,6 +74,26 @@ final class FragileCluster implements AutoCloseable {
         storage.stopBookie(bookie);
         destroyDisk(bookie);
         storage.startBookie(bookie);
+    }
+
+    /** Unloads the topic and coordinator 0, and empties the first bookie. The last ledgers of the logs stay open. */
+    void crash(String topic) throws Exception {
+        List<LedgerMetadata> open = new ArrayList<>();
+        for (ManagedLedger log : broker.broker()
+                .getDefaultManagedLedgerFactory()
+                .getManagedLedgers()
+                .values()) {
+            if (log.getName().equals(Coordinators.log(0)) || log.getName().endsWith("__transaction_pending_ack")) {
+                open.add(metadata(log.getLedgersInfo().lastKey()));
+            }
+        }
+        broker.unload(topic);
+        Coordinators.of(broker.broker()).unload(0);
+        for (LedgerMetadata ledger : open) {
+            Pause.until(() -> metadata(ledger.getLedgerId()).isClosed());
+            store(ledger);
+        }
+        replaceDisk(0);
     }
 
     LedgerMetadata metadata(long ledger) throws Exception {
@@ -89,8 +119,7 @@ final class FragileCluster implements AutoCloseable {
 
     String audit(int exitCode, String... options) throws Exception {
         String[] arguments = Stream.concat(
-                        Stream.of("audit", "--metadata-url=" + storage.metadataUrl(), "--connect-timeout=1m"),
-                        Stream.of(options))
+                        Stream.of("audit", storage.connectOption(folder), "--connect-timeout=1m"), Stream.of(options))
                 .toArray(String[]::new);
         try (JavaProcess process = JavaProcess.ackRecovery(Files.createTempDirectory(folder, "run"), arguments)) {
             int code = process.awaitExit();

@@ -29,7 +29,7 @@ public final class PulsarClusterOptions {
             paramLabel = "URL",
             description =
                     "Overrides metadataStoreUrl in broker.conf: zk:HOST:PORT[/PATH], rocksdb:PATH, etcd:... or oxia:..."
-                            + " Enough for a Pulsar cluster without TLS and passwords.")
+                            + " Enough for a Pulsar cluster with one metadata store, and without TLS and passwords.")
     private String metadataUrl;
 
     @Option(

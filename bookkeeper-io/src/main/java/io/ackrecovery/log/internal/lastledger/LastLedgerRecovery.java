@@ -23,7 +23,6 @@ import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.net.BookieId;
 import org.apache.bookkeeper.versioning.Versioned;
-import org.apache.pulsar.metadata.api.MetadataStore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,10 +30,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps BookKeeper from cutting the open ledger of a log on the word of a bookie that has come back empty. It collects
  * the facts for an {@link EndRuling} and obeys it. Asks no bookie unless the cookies give a reason.
- *
- * @param store the local metadata store of the Pulsar cluster
  */
-public record LastLedgerRecovery(BookKeeper client, MetadataStore store, String log) {
+public record LastLedgerRecovery(BookKeeper client, String log) {
 
     private static final Logger LOG = LoggerFactory.getLogger(LastLedgerRecovery.class);
 
@@ -46,7 +43,7 @@ public record LastLedgerRecovery(BookKeeper client, MetadataStore store, String 
         if (ledger.isClosed()) {
             return completedFuture(new EndRuling(ledger, List.of(), Map.of()));
         }
-        LedgerCopies copies = new LedgerCopies(client, store, ledger);
+        LedgerCopies copies = new LedgerCopies(client, ledger);
         return younger(copies)
                 .thenCompose(younger -> ask(younger, copies::last).thenCompose(answers -> {
                     EndRuling first = new EndRuling(ledger, younger, answers);
@@ -88,7 +85,7 @@ public record LastLedgerRecovery(BookKeeper client, MetadataStore store, String 
                 || !ledger.getAllEnsembles().equals(ruling.ledger().getAllEnsembles())) {
             return failedFuture(new IllegalStateException("another client has changed the ledger"));
         }
-        Copies copies = new LedgerCopies(client, store, ledger);
+        Copies copies = new LedgerCopies(client, ledger);
         List<BookieId> sound = ruling.sound();
         return requireAll(sound, copies::fence)
                 .thenApply(lastEntries -> LedgerEnd.of(ledger, 0, lastEntries))

@@ -25,7 +25,7 @@ public interface Copies {
 
     /**
      * Whether the bookie has written its cookie after the ledger was created, as it does when it starts with empty
-     * disks. False if that is not known: etcd records no times, and BookKeeper may have its own metadata store.
+     * disks. False if that is not known, as with etcd, which records no times.
      */
     CompletableFuture<Boolean> isYounger(BookieId bookie);
 

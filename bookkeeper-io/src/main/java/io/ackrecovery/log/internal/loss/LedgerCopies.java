@@ -6,24 +6,16 @@ import static org.apache.bookkeeper.proto.BookieProtocol.LAST_ADD_CONFIRMED;
 import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.internal.bookie.Digests;
 import io.ackrecovery.log.internal.bookie.Striping;
+import io.ackrecovery.log.internal.loss.BookKeeperMetadata.Written;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToLongFunction;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.net.BookieId;
-import org.apache.pulsar.metadata.api.MetadataStore;
-import org.apache.pulsar.metadata.api.Stat;
 
-/**
- * The {@link Copies} on real bookies.
- *
- * @param store the local metadata store of the Pulsar cluster
- */
-public record LedgerCopies(BookKeeper client, MetadataStore store, LedgerMetadata ledger) implements Copies {
-
-    public static final String ROOT = "/ledgers";
-    public static final String COOKIES = ROOT + "/cookies/";
+/** The {@link Copies} on real bookies. */
+public record LedgerCopies(BookKeeper client, LedgerMetadata ledger) implements Copies {
 
     /** Repeats a failed read in the protocol of the client: in protocol 3, an unreadable last entry fails each read. */
     @Override
@@ -77,18 +69,19 @@ public record LedgerCopies(BookKeeper client, MetadataStore store, LedgerMetadat
     /** A formatted bookie creates its cookie again, and one with the data integrity check overwrites it. */
     @Override
     public CompletableFuture<Boolean> isYounger(BookieId bookie) {
-        return hasLaterCookie(bookie, Stat::getModificationTimestamp);
+        return hasLaterCookie(bookie, Written::modified);
     }
 
     /** Like {@link #isYounger}, but false if the bookie has kept its cookie: it then never denies the end of a ledger. */
     public CompletableFuture<Boolean> isFormattedSince(BookieId bookie) {
-        return hasLaterCookie(bookie, Stat::getCreationTimestamp);
+        return hasLaterCookie(bookie, Written::created);
     }
 
-    private CompletableFuture<Boolean> hasLaterCookie(BookieId bookie, ToLongFunction<Stat> time) {
-        return store.get(COOKIES + bookie)
+    private CompletableFuture<Boolean> hasLaterCookie(BookieId bookie, ToLongFunction<Written> time) {
+        return BookKeeperMetadata.of(client)
+                .cookie(bookie)
                 .thenApply(cookie -> ledger.getCtime() > 0
                         && cookie.isPresent()
-                        && time.applyAsLong(cookie.get().getStat()) > ledger.getCtime());
+                        && time.applyAsLong(cookie.get()) > ledger.getCtime());
     }
 }

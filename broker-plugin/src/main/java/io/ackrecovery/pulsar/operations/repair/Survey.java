@@ -268,6 +268,6 @@ record Survey(
     }
 
     Copies copies(LedgerMetadata ledger) {
-        return new LedgerCopies(client(), store(), ledger);
+        return new LedgerCopies(client(), ledger);
     }
 }

@@ -16,7 +16,9 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import org.apache.bookkeeper.bookie.LedgerStorage;
 import org.apache.bookkeeper.conf.ServerConfiguration;
+import org.apache.bookkeeper.meta.MetadataDrivers;
 import org.apache.bookkeeper.proto.BookieServer;
+import org.apache.pulsar.PulsarClusterMetadataSetup;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.broker.transaction.pendingack.TransactionPendingAckStoreProvider;
@@ -29,6 +31,11 @@ import org.apache.pulsar.common.policies.data.TenantInfo;
 import org.apache.pulsar.functions.runtime.thread.ThreadRuntimeFactory;
 import org.apache.pulsar.functions.worker.PulsarWorkerService;
 import org.apache.pulsar.functions.worker.WorkerConfig;
+import org.apache.pulsar.metadata.api.MetadataStore;
+import org.apache.pulsar.metadata.api.MetadataStoreConfig;
+import org.apache.pulsar.metadata.api.MetadataStoreException;
+import org.apache.pulsar.metadata.api.MetadataStoreFactory;
+import org.apache.pulsar.metadata.bookkeeper.PulsarMetadataBookieDriver;
 import org.apache.pulsar.zookeeper.LocalBookkeeperEnsemble;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.server.ZooKeeperServer;
@@ -47,6 +54,12 @@ public final class BrokerCluster implements AutoCloseable {
     private static final String NAMESPACE = "public/default";
 
     private final LocalBookkeeperEnsemble ensemble;
+    private final MetadataLayout layout;
+
+    /** Only with {@link MetadataLayout#TWO_STORES}; null otherwise. The ensemble has the store of BookKeeper. */
+    private final LocalZooKeeper brokersStore;
+
+    private MetadataStore bookKeeperStore;
     private boolean prepared;
     private int coordinators = 1;
 
@@ -76,7 +89,19 @@ public final class BrokerCluster implements AutoCloseable {
         return new BrokerCluster(bookies, null, BookieSettings.quick().setGcWaitTime(3_000_000));
     }
 
+    /** Only the brokers that this class starts get the settings of the layout. */
+    public static BrokerCluster with(MetadataLayout layout, int bookies, Path data) throws Exception {
+        return new BrokerCluster(layout, bookies, data, null);
+    }
+
     BrokerCluster(int bookies, Path data, ServerConfiguration ofBookies) throws Exception {
+        this(MetadataLayout.ONE_STORE, bookies, data, ofBookies);
+    }
+
+    private BrokerCluster(MetadataLayout layout, int bookies, Path data, ServerConfiguration ofBookies)
+            throws Exception {
+        this.layout = layout;
+        brokersStore = layout == MetadataLayout.TWO_STORES ? new LocalZooKeeper() : null;
         String zooKeeper = data == null ? null : data.resolve("zookeeper").toString();
         String ledgers = data == null ? null : data.resolve("bookies").toString();
         prepared = data != null && Files.exists(data);
@@ -102,7 +127,12 @@ public final class BrokerCluster implements AutoCloseable {
             Consumer<ServiceConfiguration> change,
             Consumer<AutoConfiguredOpenTelemetrySdkBuilder> telemetry)
             throws Exception {
+        if (brokersStore != null && !prepared) {
+            initializeLikeTheChart();
+            prepared = true;
+        }
         ServiceConfiguration conf = configuration(metadataUrl(), provider);
+        layout.serviceUri(ensemble.getZookeeperPort()).ifPresent(conf::setBookkeeperMetadataServiceUri);
         change.accept(conf);
         PulsarService broker = conf.isFunctionsWorkerEnabled()
                 ? new PulsarService(
@@ -119,6 +149,21 @@ public final class BrokerCluster implements AutoCloseable {
             broker.close();
             throw failed;
         }
+    }
+
+    /** The chart does not name BookKeeper's store to this command, which then formats {@code /ledgers} in this one. */
+    private void initializeLikeTheChart() throws Exception {
+        // The command registers it with a system property, which BookKeeper has read before in this JVM.
+        MetadataDrivers.registerBookieDriver("metadata-store", PulsarMetadataBookieDriver.class, true);
+        PulsarClusterMetadataSetup.main(new String[] {
+            "--cluster=" + CLUSTER,
+            "--metadata-store=" + metadataUrl(),
+            "--configuration-store=" + metadataUrl(),
+            "--web-service-url=http://127.0.0.1:0",
+            "--default-namespace-bundle-number=1",
+            "--initial-num-transaction-coordinators=" + coordinators,
+            "--initial-num-stream-storage-containers=0"
+        });
     }
 
     /** The settings of Pulsar's {@code functions_worker.yml} that have no default, with functions as threads. */
@@ -229,7 +274,7 @@ public final class BrokerCluster implements AutoCloseable {
     /** Runs the broker of a second Pulsar cluster, which has its own metadata store and shares the bookies. */
     public RunningBroker runNeighbour() throws Exception {
         return runOn("memory:" + UUID.randomUUID(), conf -> {
-            conf.setBookkeeperMetadataServiceUri("metadata-store:" + metadataUrl());
+            conf.setBookkeeperMetadataServiceUri("metadata-store:" + bookKeeperUrl());
             useDefaults(conf);
             keepMessages(conf);
             setCopies(conf, 2);
@@ -245,10 +290,38 @@ public final class BrokerCluster implements AutoCloseable {
         return ensemble.getZookeeperPort();
     }
 
+    /** The store of the brokers. */
     public String metadataUrl() {
+        return brokersStore == null ? bookKeeperUrl() : brokersStore.url("");
+    }
+
+    private String bookKeeperUrl() {
         return "zk:127.0.0.1:" + ensemble.getZookeeperPort();
     }
 
+    /** The store with the cookies and ledgers. It is closed with this cluster. */
+    public MetadataStore bookKeeperStore() throws MetadataStoreException {
+        if (bookKeeperStore == null) {
+            bookKeeperStore = MetadataStoreFactory.create(
+                    bookKeeperUrl(), MetadataStoreConfig.builder().build());
+        }
+        return bookKeeperStore;
+    }
+
+    /** The option with which a command connects. May write a {@code broker.conf} into the folder. */
+    public String connectOption(Path folder) throws IOException {
+        return layout == MetadataLayout.ONE_STORE
+                ? "--metadata-url=" + metadataUrl()
+                : "--broker-conf=" + Files.writeString(Files.createTempFile(folder, "broker", ".conf"), brokerConf());
+    }
+
+    /** The lines of a {@code broker.conf} that name the metadata stores. */
+    public String brokerConf() {
+        return "metadataStoreUrl=" + metadataUrl() + "\nbookkeeperMetadataServiceUri="
+                + layout.serviceUri(ensemble.getZookeeperPort()).orElse("") + "\n";
+    }
+
+    /** The one with the metadata of BookKeeper. */
     public ZooKeeperServer zooKeeper() {
         return ensemble.getZkServer();
     }
@@ -385,7 +458,10 @@ public final class BrokerCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        try {
+        try (brokersStore) {
+            if (bookKeeperStore != null) {
+                bookKeeperStore.close();
+            }
             ensemble.stop();
         } catch (Exception failed) {
             throw new IllegalStateException("bookies or ZooKeeper did not stop", failed);

@@ -240,6 +240,12 @@ public final class JavaProcess implements AutoCloseable {
         return process.isAlive();
     }
 
+    /** Pipes this text into the process, as its whole standard input. */
+    public void pipe(String text) throws IOException {
+        process.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
+        closeInput();
+    }
+
     /** Ends the process's standard input. */
     public void closeInput() throws IOException {
         process.getOutputStream().close();

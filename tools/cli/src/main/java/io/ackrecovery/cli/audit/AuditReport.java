@@ -122,7 +122,7 @@ record AuditReport(
         if (unknown > 0) {
             notExamined.add("whether the logs that could not be read would load");
         }
-        if (emptiedBookies.notExamined() != null) {
+        if (emptiedBookies.hasFailed()) {
             notExamined.add("whether bookies have come back empty");
         }
         int findings = partial + stops + damagedSnapshots.size() + emptiedBookies.ledgers();

@@ -172,10 +172,9 @@ final class StoredTransactionLogs implements TransactionLogs {
         return limited(stored.text(Decision.pathOf(transaction)).thenApply(text -> text.map(Decision::valueOf)));
     }
 
-    /** This client of the metadata store has no partition keys, so a record in Oxia can look expired. */
     @Override
     public CompletionStage<Set<Fact>> scalable(TxnId transaction) {
-        return limited(new ScalableRecords((path, partitionKey) -> stored.text(path)).facts(transaction));
+        return limited(new ScalableRecords(cluster::text).facts(transaction));
     }
 
     /** A replay omits the markers before the snapshot or cursor. A broker needs none of those entries to load the log. */

@@ -44,7 +44,7 @@ import org.apache.pulsar.metadata.api.MetadataStore;
  * Explains unreadable data with a few reads from single bookies. Fences and writes nothing. Stages fail or hang only
  * with the metadata store.
  *
- * @param store the local metadata store of the Pulsar cluster
+ * @param store the local metadata store of the brokers, which need not have the metadata of BookKeeper
  * @param timeout after which a bookie counts as silent
  */
 public record CopyChecks(BookKeeper client, MetadataStore store, Duration timeout) {
@@ -342,7 +342,7 @@ public record CopyChecks(BookKeeper client, MetadataStore store, Duration timeou
     }
 
     private LedgerCopies copies(LedgerMetadata ledger) {
-        return new LedgerCopies(client, store, ledger);
+        return new LedgerCopies(client, ledger);
     }
 
     private CompletableFuture<CopyFacts> withLedger(

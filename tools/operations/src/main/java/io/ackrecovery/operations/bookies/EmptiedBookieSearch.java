@@ -4,7 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
-import io.ackrecovery.log.internal.loss.LedgerCopies;
+import io.ackrecovery.log.internal.loss.BookKeeperMetadata;
 import io.ackrecovery.log.internal.loss.RegisteredBookies;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,7 +16,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.meta.LedgerManager.LedgerRangeIterator;
 import org.apache.bookkeeper.net.BookieId;
-import org.apache.pulsar.metadata.api.GetResult;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +34,7 @@ public final class EmptiedBookieSearch {
     /**
      * The cookie of a bookie.
      *
-     * @param written milliseconds since 1970
+     * @param written milliseconds since 1970; 0 if the metadata store does not show that
      * @param wasKept whether the bookie has overwritten an earlier one, as the data integrity check does
      */
     record Cookie(BookieId bookie, long written, boolean wasKept, boolean isRunning) {
@@ -54,13 +53,15 @@ public final class EmptiedBookieSearch {
     public synchronized CompletableFuture<EmptiedBookies> run(CopyChecks checks, StoredMetadata stored) {
         if (latest == null || latest.isDone()) {
             latest = cookies(checks)
-                    .thenCompose(cookies -> search(new LackingCopies(
-                            checks,
-                            stored,
-                            cookies,
-                            known.bookies(),
-                            ConcurrentHashMap.newKeySet(),
-                            ConcurrentHashMap.newKeySet())));
+                    .thenCompose(cookies -> cookies.stream().anyMatch(cookie -> cookie.written() <= 0)
+                            ? completedFuture(EmptiedBookies.PROTECTION_OFF)
+                            : search(new LackingCopies(
+                                    checks,
+                                    stored,
+                                    cookies.stream().filter(this::needsSearch).toList(),
+                                    known.bookies(),
+                                    ConcurrentHashMap.newKeySet(),
+                                    ConcurrentHashMap.newKeySet())));
         }
         return latest.copy();
     }
@@ -70,26 +71,25 @@ public final class EmptiedBookieSearch {
         return known;
     }
 
-    /** Leaves out a stopped bookie that has kept its cookie, because only it knows how far its refill has come. */
-    private CompletableFuture<List<Cookie>> cookies(CopyChecks checks) {
+    private static CompletableFuture<List<Cookie>> cookies(CopyChecks checks) {
         return RegisteredBookies.of(checks.client())
                 .thenCompose(bookies -> Stages.forEach(
                         List.copyOf(bookies.withCookie()),
                         AT_ONCE,
                         bookie -> cookie(checks, bookie, bookies.running().contains(bookie))))
-                .thenApply(all -> all.stream()
-                        .flatMap(Optional::stream)
-                        .filter(cookie -> cookie.written() > 0 && (cookie.isRunning() || !cookie.wasKept()))
-                        .filter(cookie -> !isComplete(cookie))
-                        .toList());
+                .thenApply(all -> all.stream().flatMap(Optional::stream).toList());
+    }
+
+    /** Leaves out a stopped bookie that has kept its cookie, because only it knows how far its refill has come. */
+    private boolean needsSearch(Cookie cookie) {
+        return (cookie.isRunning() || !cookie.wasKept()) && !isComplete(cookie);
     }
 
     private static CompletableFuture<Optional<Cookie>> cookie(CopyChecks checks, BookieId bookie, boolean isRunning) {
-        return checks.store()
-                .get(LedgerCopies.COOKIES + bookie)
-                .thenApply(found -> found.map(GetResult::getStat)
-                        .map(stat -> new Cookie(
-                                bookie, stat.getModificationTimestamp(), !stat.isFirstVersion(), isRunning)));
+        return BookKeeperMetadata.of(checks.client())
+                .cookie(bookie)
+                .thenApply(found -> found.map(
+                        written -> new Cookie(bookie, written.modified(), written.wasOverwritten(), isRunning)));
     }
 
     private boolean isComplete(Cookie cookie) {

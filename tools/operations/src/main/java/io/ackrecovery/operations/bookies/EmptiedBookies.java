@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param withoutCopy the ledgers with an entry that no running bookie has returned
  * @param open the ledgers that an unprotected bookie can still get cut, each with its owner
  * @param cut the ledgers that were closed before the last entry of another copy
- * @param notExamined why the search has failed; null if it has not
+ * @param notExamined why the search has failed or is impossible; null if it has ended
  */
 public record EmptiedBookies(
         List<String> bookies,
@@ -26,6 +26,10 @@ public record EmptiedBookies(
     public static final EmptiedBookies NONE =
             new EmptiedBookies(List.of(), List.of(), 0, 0, List.of(), List.of(), null);
 
+    /** The result of each search in a metadata store that cannot show an emptied bookie. */
+    public static final EmptiedBookies PROTECTION_OFF = notExamined(
+            "this protection is off, because BookKeeper's metadata store does not show the age of cookies, as with etcd");
+
     public EmptiedBookies {
         bookies = List.copyOf(bookies);
         unprotected = List.copyOf(unprotected);
@@ -35,6 +39,11 @@ public record EmptiedBookies(
 
     public static EmptiedBookies notExamined(String reason) {
         return new EmptiedBookies(List.of(), List.of(), 0, 0, List.of(), List.of(), reason);
+    }
+
+    /** Whether the search is incomplete for a reason that can pass. */
+    public boolean hasFailed() {
+        return notExamined != null && !equals(PROTECTION_OFF);
     }
 
     /** What was found, whether or not the search was complete. */

@@ -6,8 +6,9 @@ import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.internal.bookie.Striping;
+import io.ackrecovery.log.internal.loss.BookKeeperMetadata;
+import io.ackrecovery.log.internal.loss.BookKeeperMetadata.Written;
 import io.ackrecovery.log.internal.loss.Copy;
-import io.ackrecovery.log.internal.loss.LedgerCopies;
 import io.ackrecovery.operations.bookies.EmptiedBookieSearch.Cookie;
 import java.util.List;
 import java.util.Set;
@@ -16,7 +17,6 @@ import java.util.stream.Stream;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.net.BookieId;
 import org.apache.bookkeeper.proto.BookieProtocol;
-import org.apache.bookkeeper.util.StringUtils;
 
 /**
  * Asks the bookies that are younger than a ledger whether they have their copies of it. Changes nothing.
@@ -81,10 +81,9 @@ record LackingCopies(
 
     /** When the metadata of the ledger was last written, in milliseconds since 1970. */
     private CompletableFuture<Long> changedAt(LedgerMetadata ledger) {
-        return checks.store()
-                .get(LedgerCopies.ROOT + StringUtils.getHybridHierarchicalLedgerPath(ledger.getLedgerId()))
-                .thenApply(found -> found.map(metadata -> metadata.getStat().getModificationTimestamp())
-                        .orElse(Long.MAX_VALUE));
+        return BookKeeperMetadata.of(checks.client())
+                .ledger(ledger.getLedgerId())
+                .thenApply(found -> found.map(Written::modified).orElse(Long.MAX_VALUE));
     }
 
     private CompletableFuture<EmptiedBookies> of(LedgerMetadata ledger, List<Cookie> suspects) {

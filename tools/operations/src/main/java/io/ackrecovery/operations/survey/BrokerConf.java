@@ -46,7 +46,7 @@ final class BrokerConf {
         return new ClusterAddress(
                 metadataUrl(),
                 file("metadataStoreConfigPath"),
-                value("bookkeeperMetadataServiceUri"),
+                value(PASSTHROUGH + "metadataServiceUri").or(() -> value("bookkeeperMetadataServiceUri")),
                 clientSettings(),
                 value("managedLedgerPassword").orElse(""),
                 connectTimeout,

@@ -112,6 +112,10 @@ public record ClusterAddress(
         return ZOOKEEPER + String.join(",", servers) + url.substring(path);
     }
 
+    boolean isOxia() {
+        return metadataUrl.startsWith("oxia:");
+    }
+
     Optional<Path> rocksDb() {
         return metadataUrl.startsWith(ROCKSDB)
                 ? Optional.of(Path.of(metadataUrl.substring(ROCKSDB.length()).replaceFirst("^/+", "/")))

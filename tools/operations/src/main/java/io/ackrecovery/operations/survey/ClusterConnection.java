@@ -20,6 +20,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.conf.ClientConfiguration;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
@@ -35,14 +37,23 @@ import org.apache.pulsar.metadata.bookkeeper.PulsarMetadataClientDriver;
 
 /**
  * Connects to a Pulsar cluster: opens the metadata store, checks that it belongs to a Pulsar cluster, and creates a
- * BookKeeper client. Closes everything if a step fails.
+ * BookKeeper client that sees its ledgers. Closes everything if a step fails.
  */
 final class ClusterConnection {
 
     /** A Pulsar cluster has at least one of these paths. The small ones come first. */
     private static final List<String> PULSAR_PATHS = List.of("/loadbalance", "/namespace", "/admin", LogDirectory.ROOT);
 
-    private static final String LEDGERS = "/ledgers";
+    /**
+     * The store of a BookKeeper that was ever used has one of these. The initialization of a Pulsar cluster creates other
+     * paths under {@code /ledgers} in the brokers' store, also if BookKeeper has its own.
+     */
+    private static final List<String> BOOKKEEPER_PATHS = List.of("/ledgers/cookies", "/ledgers/idgen");
+
+    /** Only the driver understands settings in a query. */
+    private static final Pattern IN_ZOOKEEPER = Pattern.compile("metadata-store:(zk:[^?]+)");
+
+    private static final String SETTING = "bookkeeperMetadataServiceUri";
     private static final String NO_LOGIN =
             "cannot log in to the bookies with SASL (Kerberos): name a JAAS file whose section"
                     + " BookKeeper has valid credentials, with the JVM option -Djava.security.auth.login.config=FILE."
@@ -52,6 +63,9 @@ final class ClusterConnection {
 
     /** In closing order. */
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+
+    /** BookKeeper's own metadata store, unless its driver connects to it. */
+    private Optional<MetadataStoreExtended> bookKeeperStore = Optional.empty();
 
     private ClusterConnection(ClusterAddress address) {
         this.address = address;
@@ -64,7 +78,9 @@ final class ClusterConnection {
                 .thenCompose(
                         url -> MetadataConnection.connect(url, address.metadataSettings(), address.connectTimeout()))
                 .thenCompose(connection::check)
+                .thenCompose(store -> connection.connectToBookKeeperStore().thenApply(none -> store))
                 .thenApplyAsync(connection::open, Stages.BLOCKING)
+                .thenCompose(connection::requireLedgers)
                 .whenCompleteAsync((cluster, failure) -> connection.closeAfter(failure), Stages.BLOCKING);
         return Stages.classified(
                 connected,
@@ -101,14 +117,13 @@ final class ClusterConnection {
     private CompletableFuture<MetadataStoreExtended> check(MetadataStoreExtended store) {
         opened.push(store);
         return anyExists(store, PULSAR_PATHS)
-                .thenCombine(anyExists(store, List.of(LEDGERS + "/LAYOUT", LEDGERS)), (isPulsar, hasLedgers) -> {
+                .thenCombine(anyExists(store, BOOKKEEPER_PATHS), (isPulsar, hasLedgers) -> {
                     if (!isPulsar) {
                         throw refused("does not belong to a Pulsar cluster, which has one of "
                                 + String.join(", ", PULSAR_PATHS) + ": correct the address");
                     }
                     if (!hasLedgers && address.bookkeeperUrl().isEmpty()) {
-                        throw refused("has no " + LEDGERS
-                                + ": also set bookkeeperMetadataServiceUri, as in the brokers' broker.conf");
+                        throw withoutLedgers();
                     }
                     return store;
                 })
@@ -118,7 +133,7 @@ final class ClusterConnection {
                     if (target.isPresent()) {
                         throw refused("was migrated to " + target.get() + ": use that address");
                     }
-                    return ReadOnlyMetadata.of(store);
+                    return store;
                 });
     }
 
@@ -158,7 +173,52 @@ final class ClusterConnection {
         return new CompletionException(new LogRefused("metadata at " + address.metadataUrl() + " " + reason, null));
     }
 
-    private ReadOnlyCluster open(MetadataStoreExtended store) {
+    /** Pulsar's driver would write to ZooKeeper when it connects; see {@link MetadataConnection}. */
+    private CompletableFuture<Void> connectToBookKeeperStore() {
+        return address.bookkeeperUrl()
+                .map(IN_ZOOKEEPER::matcher)
+                .filter(Matcher::matches)
+                .map(url -> MetadataConnection.connect(
+                                url.group(1).replace(';', ','), Optional.empty(), address.connectTimeout())
+                        .thenCompose(this::useForBookKeeper))
+                .orElse(completedFuture(null));
+    }
+
+    /** Leaves a store that was migrated to the driver, which follows the migration. */
+    private CompletableFuture<Void> useForBookKeeper(MetadataStoreExtended store) {
+        opened.push(store);
+        return migrationTarget(store)
+                .orTimeout(address.connectTimeout().toMillis(), TimeUnit.MILLISECONDS)
+                .thenAccept(target -> bookKeeperStore =
+                        target.isEmpty() ? Optional.of(ReadOnlyMetadata.of(store)) : Optional.empty());
+    }
+
+    private CompletableFuture<ReadOnlyCluster> requireLedgers(ReadOnlyCluster cluster) {
+        // The cluster closes all that was opened before it.
+        opened.clear();
+        opened.push(cluster);
+        return cluster.lacksAllLedgers()
+                .orTimeout(address.connectTimeout().toMillis(), TimeUnit.MILLISECONDS)
+                .thenApply(lacksAll -> {
+                    if (lacksAll) {
+                        throw withoutLedgers();
+                    }
+                    return cluster;
+                });
+    }
+
+    private CompletionException withoutLedgers() {
+        return address.bookkeeperUrl().isEmpty()
+                ? refused("has no ledgers of these logs, so BookKeeper probably has its own metadata store:"
+                        + " pass --broker-conf with the brokers' " + SETTING)
+                : new CompletionException(new LogRefused(
+                        "BookKeeper's metadata at " + address.bookkeeperUrl().get()
+                                + " has no ledgers of these logs: set " + SETTING + " as in the brokers' broker.conf",
+                        null));
+    }
+
+    private ReadOnlyCluster open(MetadataStoreExtended connected) {
+        MetadataStoreExtended store = ReadOnlyMetadata.of(connected);
         try {
             ClientConfiguration conf = configuration(store);
             BookKeeper client = new BookKeeper(conf);
@@ -167,6 +227,7 @@ final class ClusterConnection {
             ledgers.setAckQuorumSize(address.storage().ackQuorum());
             return new ReadOnlyCluster(
                     store,
+                    address.isOxia() ? Optional.of(connected) : Optional.empty(),
                     client,
                     conf.getUseV2WireProtocol(),
                     () -> CompletableFuture.supplyAsync(() -> newClient(conf), Stages.BLOCKING),
@@ -208,10 +269,10 @@ final class ClusterConnection {
         conf.setReorderReadSequenceEnabled(true);
         conf.setReadEntryTimeout((int) address.readTimeout().toSeconds());
         address.clientSettings().forEach(conf::setProperty);
-        if (address.bookkeeperUrl().isPresent()) {
+        if (address.bookkeeperUrl().isPresent() && bookKeeperStore.isEmpty()) {
             conf.setMetadataServiceUri(address.bookkeeperUrl().get());
         } else {
-            MetadataConnection.use(store, conf);
+            MetadataConnection.use(bookKeeperStore.orElse(store), conf);
         }
         PulsarMetadataClientDriver.init();
         return conf;

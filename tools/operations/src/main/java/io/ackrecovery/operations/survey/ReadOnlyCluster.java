@@ -46,6 +46,7 @@ import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.common.util.OrderedExecutor;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.net.BookieId;
+import org.apache.pulsar.metadata.api.MetadataStore;
 import org.apache.pulsar.metadata.api.extended.MetadataStoreExtended;
 
 /**
@@ -62,6 +63,7 @@ public final class ReadOnlyCluster implements AutoCloseable {
     private static final FailureContext LISTING = new FailureContext("cannot list the managed ledgers", null, null);
 
     private final MetadataStoreExtended store;
+    private final Optional<MetadataStore> oxia;
     private final BookKeeper client;
     private final boolean canBatch;
     private final Supplier<CompletableFuture<BookKeeper>> batchClient;
@@ -72,8 +74,10 @@ public final class ReadOnlyCluster implements AutoCloseable {
     private final List<AutoCloseable> parts;
     private final Queue<BatchReads> allBatches = new ConcurrentLinkedQueue<>();
 
+    /** @param oxia the connection that {@code store} wraps, if it is one to Oxia */
     ReadOnlyCluster(
             MetadataStoreExtended store,
+            Optional<MetadataStore> oxia,
             BookKeeper client,
             boolean canBatch,
             Supplier<CompletableFuture<BookKeeper>> batchClient,
@@ -81,6 +85,7 @@ public final class ReadOnlyCluster implements AutoCloseable {
             SnapshotFormat format,
             List<AutoCloseable> parts) {
         this.store = store;
+        this.oxia = oxia;
         this.client = client;
         this.canBatch = canBatch;
         this.format = format;
@@ -97,7 +102,8 @@ public final class ReadOnlyCluster implements AutoCloseable {
     /**
      * Connects to the metadata store and creates a BookKeeper client. Fails with {@link
      * io.ackrecovery.log.LogUnavailable} if the metadata store does not answer in time, and with {@link
-     * io.ackrecovery.log.LogRefused} if it does not belong to a Pulsar cluster.
+     * io.ackrecovery.log.LogRefused} if it does not belong to a Pulsar cluster, or if BookKeeper's metadata store has
+     * no ledger of that Pulsar cluster.
      */
     public static CompletionStage<ReadOnlyCluster> connect(ClusterAddress address) {
         return ClusterConnection.to(address);
@@ -126,7 +132,7 @@ public final class ReadOnlyCluster implements AutoCloseable {
     /** A broker makes the same check before it opens the log of a coordinator or subscription. */
     private CompletableFuture<Void> requireRecoverable(String log) {
         CompletableFuture<Void> passed = CompletableFuture.completedFuture(null);
-        LastLedgerRecovery recovery = new LastLedgerRecovery(client, store, log);
+        LastLedgerRecovery recovery = new LastLedgerRecovery(client, log);
         return LogKind.of(log) == LogKind.TRANSACTION_BUFFER
                 ? passed
                 : Stages.call(() -> copyChecks().lastLedger(stored, log))
@@ -298,6 +304,22 @@ public final class ReadOnlyCluster implements AutoCloseable {
     /** The reads that a broker also makes when it examines a transaction. */
     public StoredLogs storedLogs() {
         return new StoredLogs(store, stored, executor);
+    }
+
+    /**
+     * The text under a key of the local metadata store.
+     *
+     * @param partitionKey selects the shard in Oxia. Other metadata stores ignore it
+     */
+    public CompletableFuture<Optional<String>> text(String path, Optional<String> partitionKey) {
+        return oxia.isPresent() && partitionKey.isPresent()
+                ? OxiaShards.text(oxia.get(), path, partitionKey.get())
+                : storedLogs().text(path);
+    }
+
+    /** See {@link ListedLedgers#lacksAll}. */
+    CompletableFuture<Boolean> lacksAllLedgers() {
+        return Stages.call(new ListedLedgers(store, stored)::lacksAll);
     }
 
     /** Reads one entry of any ledger. */

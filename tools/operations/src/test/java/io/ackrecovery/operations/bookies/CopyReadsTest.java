@@ -46,7 +46,7 @@ class CopyReadsTest {
         ledger.close();
         LogPosition middle = new LogPosition(ledger.getId(), 1);
         CopyChecks checks = new CopyChecks(client, bookKeeper.metadataStore(), Duration.ofSeconds(30));
-        Copies copies = new LedgerCopies(client, bookKeeper.metadataStore(), ledger.getLedgerMetadata());
+        Copies copies = new LedgerCopies(client, ledger.getLedgerMetadata());
         List<BookieServer> bookies = BookieServers.running(bookKeeper);
         BookieId bookie = bookies.get(0).getBookieId();
 

@@ -292,11 +292,11 @@ class LostDiskTest {
     }
 
     private Copies copies(LedgerHandle ledger) throws Exception {
-        return new LedgerCopies(client, bookies.metadataStore(), metadata(ledger));
+        return new LedgerCopies(client, metadata(ledger));
     }
 
     private CompletableFuture<Void> recover(LedgerHandle ledger) throws Exception {
-        LastLedgerRecovery recovery = new LastLedgerRecovery(client, bookies.metadataStore(), "log");
+        LastLedgerRecovery recovery = new LastLedgerRecovery(client, "log");
         return recovery.examine(metadata(ledger)).thenCompose(recovery::recover);
     }
 
