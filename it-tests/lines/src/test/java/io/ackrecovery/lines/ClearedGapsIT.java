@@ -42,6 +42,7 @@ class ClearedGapsIT {
     private static final int LEDGERS = 3;
     private static final int PER_LEDGER = BrokerCluster.ENTRIES_PER_LEDGER;
     private static final int MESSAGES = LEDGERS * PER_LEDGER / 2;
+    private static final int BACKLOG = 101;
     private static final long UNAVAILABLE_COORDINATOR = 1;
     private static final String ONE_MORE = "acknowledge one more message in a transaction";
 
@@ -123,6 +124,10 @@ class ClearedGapsIT {
             clearTopic(place);
         }
         clearCoordinators();
+        for (Place place : Place.values()) {
+            // A load moves a cursor that stands at the end of a ledger, which puts off the trim.
+            reload(place.withAcks());
+        }
         Awaitility.await().atMost(Pause.TIMEOUT).untilAsserted(() -> {
             JsonNode audit = audit();
             assertThat(risks(audit)).isEmpty();
@@ -131,6 +136,9 @@ class ClearedGapsIT {
 
         restart(BrokerCluster.STOCK, BrokerCluster::keepMessages);
         for (Place place : Place.values()) {
+            try (Consumer<Integer> consumer = broker.client().subscribe(place.withAcks())) {
+                assertThat(acknowledgeOne(consumer)).isEqualTo(BACKLOG);
+            }
             assertWorks(place.withAcks());
             assertWorks(place.withMessages());
         }
@@ -229,6 +237,11 @@ class ClearedGapsIT {
                 acknowledgeOne(consumer);
             }
         }
+        broker.client().produce(topic, BACKLOG, 1);
+        reload(topic);
+    }
+
+    private void reload(String topic) throws Exception {
         broker.unload(topic);
         admin().topics().getStats(topic);
     }
