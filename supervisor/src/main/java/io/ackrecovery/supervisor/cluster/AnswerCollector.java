@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -16,6 +17,9 @@ final class AnswerCollector {
     private final ClusterGuardian.Ask ask;
     private final Map<String, String> answers = new HashMap<>();
     private final Set<String> silent;
+
+    /** The parts of unfinished answers, by node and index. */
+    private final Map<String, Map<Integer, String>> parts = new HashMap<>();
 
     private record AnswerTimeout() {}
 
@@ -38,11 +42,29 @@ final class AnswerCollector {
                         return Behaviors.same();
                     })
                     .onMessage(PeerReply.class, collector::onAnswer)
+                    .onMessage(PeerReplyPart.class, collector::onPart)
                     .onMessage(AnswerTimeout.class, due -> collector.end())
                     .build();
         }));
         // The timer still answers the request.
         return Behaviors.supervise(collecting).onFailure(SupervisorStrategy.resume());
+    }
+
+    /** A node counts as silent until all its parts have arrived. */
+    private Behavior<Object> onPart(PeerReplyPart part) {
+        boolean isValid = part.text() != null
+                && part.index() >= 0
+                && part.index() < part.count()
+                && part.count() <= PeerReplyPart.MAX_COUNT;
+        if (!isValid || !silent.contains(part.node())) {
+            return Behaviors.same();
+        }
+        Map<Integer, String> received = parts.computeIfAbsent(part.node(), node -> new TreeMap<>());
+        received.put(part.index(), part.text());
+        return received.size() < part.count()
+                ? Behaviors.same()
+                : onAnswer(new PeerReply(
+                        part.node(), String.join("", parts.remove(part.node()).values())));
     }
 
     private Behavior<Object> onAnswer(PeerReply answer) {

@@ -115,7 +115,7 @@ public final class ClusterNode {
      * answer-timeout} has passed; it fails with {@link IllegalStateException} while this node is not in a cluster.
      *
      * @param node address of the node to ask; null for all nodes, including this one
-     * @param question at most about 100 KiB; the same limit applies to answers
+     * @param question at most about 100 KiB
      */
     public CompletionStage<ClusterAnswers> ask(String node, String question) {
         ActorSystem<ClusterGuardian.Ask> system = current.get();
@@ -136,7 +136,8 @@ public final class ClusterNode {
     /**
      * Sets the handler for requests sent with {@link #ask}.
      *
-     * @param answers must not block or throw; may return null as the answer; a failed stage counts as no answer
+     * @param answers must not block or throw; may return null as the answer; a failed stage counts as no answer, and so
+     *     does an answer above {@link ClusterAnswers#MAX_CHARS}
      */
     public void answer(Function<String, CompletionStage<String>> answers) {
         requestHandler.set(answers);

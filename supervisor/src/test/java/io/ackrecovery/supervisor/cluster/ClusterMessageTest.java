@@ -67,7 +67,8 @@ class ClusterMessageTest {
                 new Sample(new ReportMessage(REPORT, actor("link")), Golden.REPORTED),
                 new Sample(new NodeLease("n1", 3, 77, 12, 40, 5, 2, 2.5, true, 0), Golden.LEASE),
                 new Sample(new PeerRequest("h:1", "question", actor("asker")), Golden.QUESTION),
-                new Sample(new PeerReply("h:1", "answer"), Golden.ANSWER));
+                new Sample(new PeerReply("h:1", "answer"), Golden.ANSWER),
+                new Sample(new PeerReplyPart("h:1", 1, 2, "text"), Golden.PART));
     }
 
     /** On another node, so that the bytes do not depend on the port of this one. */

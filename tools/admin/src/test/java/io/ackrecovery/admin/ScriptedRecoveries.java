@@ -27,6 +27,7 @@ public final class ScriptedRecoveries implements Recoveries {
     public static final String CAUSE = "LedgerLost: ledger 5 is gone";
 
     public final Queue<String> commands = new ConcurrentLinkedQueue<>();
+    public final Queue<String> pages = new ConcurrentLinkedQueue<>();
     public volatile RuntimeException failure;
     public volatile boolean silent;
     public int pageSize = 1000;
@@ -55,7 +56,7 @@ public final class ScriptedRecoveries implements Recoveries {
 
     @Override
     public CompletionStage<SupervisorStatus> status(String after, int limit) {
-        commands.add("status " + after + " " + limit);
+        pages.add("status " + after + " " + limit);
         List<RecoveryStatus> rest = List.copyOf(recoveries.tailMap(after, false).values());
         List<RecoveryStatus> page = rest.subList(0, Math.min(Math.min(limit, pageSize), rest.size()));
         Map<RecoveryPhase, Integer> byPhase =

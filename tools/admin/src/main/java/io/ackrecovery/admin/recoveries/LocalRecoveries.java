@@ -22,6 +22,9 @@ import java.util.function.Function;
 public final class LocalRecoveries {
     static final Answer NOT_FOUND = Answer.error(404, "no recovery with this id");
 
+    private static final Answer TOO_LARGE = Answer.error(
+            502, "the answer is larger than this node can receive; ask the node that has the recovery at its web port");
+
     private final AdminContext operations;
     private final Recoveries recoveries;
     private final LossPreviews previews;
@@ -49,7 +52,8 @@ public final class LocalRecoveries {
             int limit = Math.max(1, Math.min(request.limit(), NodePage.MAX_RECOVERIES));
             return recoveries
                     .status(request.after(), limit)
-                    .thenCombine(recoveries.use(), (status, use) -> Json.text(NodePage.of(operations, status, use)));
+                    .thenCombine(
+                            recoveries.use(), (status, use) -> fitting(NodePage.of(operations, status, use), request));
         }
         return answer(request)
                 .exceptionally(failure -> Answer.failed("peer " + type.name(), failure))
@@ -57,8 +61,20 @@ public final class LocalRecoveries {
                     if (type.isCommand()) {
                         CommandAudit.command(type.name(), request.id(), request.from(), answer);
                     }
-                    return answer == NOT_FOUND ? null : Json.text(RecoveryRequest.Reply.of(answer));
+                    return answer == NOT_FOUND ? null : fitting(answer, request);
                 });
+    }
+
+    /** The asking node fetches the rest with its next page. */
+    private static String fitting(NodePage page, RecoveryRequest request) {
+        String text = Json.text(page);
+        return request.accepts(text) || page.recoveries().size() < 2 ? text : fitting(page.firstHalf(), request);
+    }
+
+    /** An error instead of shorter lists, which the asking node would show as complete. */
+    private static String fitting(Answer answer, RecoveryRequest request) {
+        String text = Json.text(RecoveryRequest.Reply.of(answer));
+        return request.accepts(text) ? text : Json.text(RecoveryRequest.Reply.of(TOO_LARGE));
     }
 
     /** Returns the instance {@link #NOT_FOUND} if the recovery is not on this node. The stage may fail, for example with a {@link Refusal}. */

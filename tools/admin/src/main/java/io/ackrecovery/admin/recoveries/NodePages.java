@@ -31,12 +31,16 @@ public record NodePages(Map<String, NodePage> byNode, Set<String> unresponsive) 
      */
     public record NodePage(
             String name, SummaryView summary, List<RecoveryView> recoveries, boolean more, Integer leased) {
-        /** Keeps a page below the maximum size of a message between nodes, even with long ids and causes. */
+        /** Keeps a page within one message between nodes, unless its names are very long. */
         static final int MAX_RECOVERIES = 200;
 
         public NodePage {
             Objects.requireNonNull(summary, "summary");
             recoveries = recoveries == null ? List.of() : List.copyOf(recoveries);
+        }
+
+        NodePage firstHalf() {
+            return new NodePage(name, summary, recoveries.subList(0, recoveries.size() / 2), true, leased);
         }
 
         static NodePage of(AdminContext node, SupervisorStatus status, Optional<PermitUse> use) {

@@ -35,8 +35,8 @@ final class PeerClient {
 
     /** Finds the owner first. A command sent to all nodes could be carried out by several of them. */
     CompletionStage<Answer> answer(RecoveryRequest request) {
-        return ask(null, RecoveryRequest.find(request.id())).thenCompose(found -> {
-            Set<String> owners = new TreeSet<>(found.answers().keySet());
+        return pages(Owners.before(request.id()), 1).thenCompose(found -> {
+            Set<String> owners = Owners.of(request.id(), found);
             if (owners.size() == 1) {
                 return answer(owners.iterator().next(), request);
             }
@@ -64,13 +64,13 @@ final class PeerClient {
         });
     }
 
-    private static Answer notFound(ClusterAnswers found) {
-        return found.silent().isEmpty()
+    private static Answer notFound(NodePages found) {
+        return found.unresponsive().isEmpty()
                 ? LocalRecoveries.NOT_FOUND
                 : Answer.error(
                         503,
                         "no recovery with this id on the nodes that answered; no answer from: "
-                                + String.join(", ", new TreeSet<>(found.silent())));
+                                + String.join(", ", new TreeSet<>(found.unresponsive())));
     }
 
     private static Answer ambiguous(Set<String> owners) {
@@ -82,6 +82,9 @@ final class PeerClient {
 
     private static Answer noAnswer(String node, RecoveryRequest request) {
         String unknown = request.type().isCommand() ? "; the command may have been carried out" : "";
-        return Answer.error(503, "node " + node + " did not answer within " + LIMIT + unknown);
+        String large = request.type() == RecoveryRequest.Type.find
+                ? "; if it runs 1.7.0, the recovery may exceed 512 KiB: ask that node at its web port"
+                : "";
+        return Answer.error(503, "node " + node + " did not answer within " + LIMIT + unknown + large);
     }
 }

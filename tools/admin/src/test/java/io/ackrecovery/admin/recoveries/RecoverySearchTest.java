@@ -22,7 +22,7 @@ class RecoverySearchTest {
         PageView page = search("limit=2", "");
         assertThat(ids(page)).containsExactly("s000", "s001");
         assertThat(page.next()).isEqualTo("s001");
-        assertThat(recoveries.commands).containsExactly("status  2");
+        assertThat(recoveries.pages).containsExactly("status  2");
     }
 
     @Test
@@ -37,7 +37,7 @@ class RecoverySearchTest {
         recoveries.pageSize = 2;
         add(5, RecoveryPhase.RECOVERED);
         assertThat(ids(search("limit=5", ""))).hasSize(5);
-        assertThat(recoveries.commands).containsExactly("status  5", "status s001 3", "status s003 1");
+        assertThat(recoveries.pages).containsExactly("status  5", "status s001 3", "status s003 1");
     }
 
     @Test
@@ -64,7 +64,7 @@ class RecoverySearchTest {
         PageView page = search("phase=stopped", "max-scan = 30, max-page-size = 20");
         assertThat(page.recoveries()).isEmpty();
         assertThat(page.next()).isEqualTo("s029");
-        assertThat(recoveries.commands).containsExactly("status  20", "status s019 10");
+        assertThat(recoveries.pages).containsExactly("status  20", "status s019 10");
         assertThat(ids(search("phase=stopped&after=s029", "max-scan = 30"))).containsExactly("s049");
     }
 
