@@ -20,7 +20,7 @@ version_set+=,ForeignSegmentIT,GuardCostsIT,GuardsIT,HeldLocksIT,IdleLogIT,Insta
 version_set+=,SeekDuringReplayIT,SeekIT,SeekRepairIT,TopicRecoveryIT,UnavailableTopicIT,UnloadIT,WaitingRequestsIT
 version_set+=,ApprovedLedgerIT,CautionsIT,InvalidSettingIT,KafkaHandlerIT,LostCommitsIT,MissingLastLedgerIT
 version_set+=,AllClearIT,ClearedGapsIT,SoundBookiesIT
-version_set+=,LargeEntriesIT,LateBatchesIT,MetadataStoresIT,OrdinaryTopicsIT
+version_set+=,CommandClientsIT,LargeEntriesIT,LateBatchesIT,MetadataStoresIT,OrdinaryTopicsIT
 version_set+=,ClusterPortIT,FailedDeletionIT,FailedReadsIT,LostAnswerReplicationIT,RefusedSubscriptionIT,WallClockIT
 version_set+=,EarlyTerminationIT,FencedTopicIT,FreshStartIT,GivenUpEndIT,LostAnswersIT,RemediesIT,UnservedTopicIT
 

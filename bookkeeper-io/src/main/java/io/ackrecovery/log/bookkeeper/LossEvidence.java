@@ -3,6 +3,7 @@ package io.ackrecovery.log.bookkeeper;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.internal.LossCheck;
+import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.internal.bookie.Digests;
 import io.ackrecovery.log.internal.bookie.Striping;
 import io.ackrecovery.log.internal.loss.CopyReads;
@@ -10,9 +11,12 @@ import io.ackrecovery.log.internal.loss.RegisteredBookies;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.apache.bookkeeper.client.BookKeeper;
+import org.apache.bookkeeper.client.BookKeeperAdmin;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.net.BookieId;
 import org.apache.bookkeeper.proto.checksum.DigestManager;
@@ -101,18 +105,36 @@ record LossEvidence(
 
     private CompletableFuture<Optional<String>> check(CopyReads reads, LogPosition position, Neighbour neighbour) {
         LogPosition other = new LogPosition(position.ledgerId(), neighbour.entry());
+        Set<Reply> replies = ConcurrentHashMap.newKeySet();
         LossCheck<BookieId> check = new LossCheck<>(
-                bookie -> reads.reply(bookie, position.entryId()), bookie -> reads.reply(bookie, other.entryId()));
+                bookie -> reads.reply(bookie, position.entryId()).whenComplete((reply, never) -> replies.add(reply)),
+                bookie -> reads.reply(bookie, other.entryId()));
+        String evidence = "entry " + other + " on the same bookies " + neighbour.bookies()
+                + " was read from each of them, and all are registered";
         return check.of(neighbour.bookies()).thenCompose(finding -> switch (finding) {
             case READABLE -> none();
             case LOST ->
-                CompletableFuture.completedFuture(Optional.of("entry " + other + " on the same bookies "
-                        + neighbour.bookies() + " was read from each of them, and all are registered"));
+                replies.contains(Reply.DISCONNECTED)
+                        ? ofBrokenConnection(reads.client(), evidence)
+                        : CompletableFuture.completedFuture(Optional.of(evidence));
             case UNKNOWN ->
                 CompletableFuture.failedFuture(new LogUnavailable(
                         "log " + chain.log() + ": cannot read entry " + position + ", and one of its bookies "
                                 + neighbour.bookies() + " does not answer, or cannot read entry " + other + " either",
                         null));
         });
+    }
+
+    /**
+     * An entry above the frame size blocks the owner of its log until an operator raises that size or skips the entry.
+     * A client without a frame size has failed for another reason, which says nothing about the entry.
+     */
+    private static CompletableFuture<Optional<String>> ofBrokenConnection(BookKeeper client, String evidence) {
+        int frame = new BookKeeperAdmin(client).getConf().getNettyMaxFrameSizeBytes();
+        return frame == Integer.MAX_VALUE
+                ? CompletableFuture.failedFuture(new LogUnavailable(
+                        "the connection breaks at this entry, which may not fit into the memory of this process", null))
+                : CompletableFuture.completedFuture(Optional.of("it may be intact, but larger than the client's "
+                        + frame + " bytes (maxMessageSize, nettyMaxFrameSizeBytes): " + evidence));
     }
 }

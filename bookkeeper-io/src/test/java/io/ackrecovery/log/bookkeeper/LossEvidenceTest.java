@@ -72,10 +72,16 @@ class LossEvidenceTest {
             for (LogPosition large : written.subList(6, 8)) {
                 Answers.failure(log.read(large, 1, BYTES), LogUnavailable.class);
                 assertThat(Answers.of(log.evidenceAgainst(large)))
-                        .hasValueSatisfying(evidence -> assertThat(evidence).contains("entry " + written.get(0)));
+                        .hasValueSatisfying(evidence -> assertThat(evidence)
+                                .contains("entry " + written.get(0), SMALL_FRAME + " bytes", "maxMessageSize"));
             }
             assertThat(Answers.positions(Answers.readAll(log, written.get(7).next(), 4)))
                     .isEqualTo(written.subList(8, 10));
+
+            // The connections keep their frame, so they now break although the client seems to have no limit.
+            conf.setNettyMaxFrameSizeBytes(Integer.MAX_VALUE);
+            assertThat(Answers.failure(log.evidenceAgainst(written.get(6)), LogUnavailable.class))
+                    .hasMessageContaining("memory of this process");
             Answers.of(log.close());
         } finally {
             small.close();

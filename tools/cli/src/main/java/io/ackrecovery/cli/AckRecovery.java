@@ -7,6 +7,7 @@ import io.ackrecovery.cli.demo.DemoCommand;
 import io.ackrecovery.cli.inspect.InspectCommand;
 import io.ackrecovery.cli.node.NodeCommand;
 import io.ackrecovery.cli.simulate.SimulateCommand;
+import io.ackrecovery.operations.survey.ClientLimits;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Locale;
@@ -53,6 +54,7 @@ public final class AckRecovery implements Runnable {
     public static void main(String[] args) {
         Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
         Logging.routeJavaUtilLogging();
+        ClientLimits.acceptLargeAnswersOfZooKeeper();
         System.exit(run(args));
     }
 

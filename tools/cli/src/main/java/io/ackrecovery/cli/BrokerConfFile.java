@@ -21,7 +21,8 @@ final class BrokerConfFile {
     private static final int MAX_BYTES = TextFile.MIB;
     private static final String URL = "metadataStoreUrl";
     private static final String ROCKSDB = "rocksdb:";
-    private static final Pattern FILE_KEY = Pattern.compile("metadataStoreConfigPath|bookkeeperTLS\\w+Path");
+    private static final Pattern FILE_KEY = Pattern.compile("metadataStoreConfigPath|bookkeeperTLS\\w+Path"
+            + "|bookkeeper_(tlsCertificatePath|(tls|client)(Key|Trust)Store(PasswordPath)?)");
 
     /** The plug-in's settings that decide whether a log loads, without punctuation. */
     private static final Pattern VERDICT_KEY =

@@ -71,6 +71,15 @@ class BrokerConfFileTest {
     }
 
     @Test
+    void soDoTheFilesInSettingsOfTheBookKeeperClient() throws IOException {
+        Path trust = Files.createFile(folder.resolve("trust.pem"));
+
+        assertThat(read("metadataStoreUrl=a\nbookkeeper_tlsTrustStore=trust.pem")
+                        .clientSettings())
+                .containsEntry("tlsTrustStore", trust.toString());
+    }
+
+    @Test
     void aPathAfterTwoSlashesIsAbsoluteAsInPulsar() throws Exception {
         Path metadata = folder.resolve("metadata");
         String url = "rocksdb://" + metadata.getRoot().relativize(metadata);

@@ -10,6 +10,7 @@ import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.MalformedEntry;
 import io.ackrecovery.operations.advice.OfflineAdvice;
 import io.ackrecovery.operations.advice.Problem;
+import io.ackrecovery.operations.survey.ClientLimits;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.List;
 import java.util.Optional;
@@ -52,7 +53,7 @@ record CauseReport(
         LogPosition where = failure instanceof LogLoss loss ? loss.gap().first() : null;
         return new CauseReport(
                 Causes.nameOf(failure.getClass()),
-                Causes.text(failure),
+                Causes.text(failure) + ClientLimits.hint(failure),
                 where == null ? null : (Long) where.ledgerId(),
                 where == null || failure instanceof LedgerLost ? null : (Long) where.entryId(),
                 OfflineAdvice.of(failure, log));

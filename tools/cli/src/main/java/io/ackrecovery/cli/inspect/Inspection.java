@@ -20,6 +20,7 @@ import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.operations.advice.OfflineAdvice;
 import io.ackrecovery.operations.bookies.RawCopy;
+import io.ackrecovery.operations.survey.ClientLimits;
 import io.ackrecovery.operations.survey.ClusterAddress;
 import io.ackrecovery.operations.survey.FoundLog;
 import io.ackrecovery.operations.survey.FoundLog.Subscription;
@@ -237,7 +238,7 @@ record Inspection(ClusterAddress address, TopicEntries topicEntries, LogSelectio
             return Causes.text(partial.cause());
         }
         if (outcome instanceof Outcome.Stopped stopped) {
-            return Causes.text(stopped.cause());
+            return Causes.text(stopped.cause()) + ClientLimits.hint(stopped.cause());
         }
         return outcome instanceof Outcome.Refused refused ? refused.reason() : "the replay did not end in time";
     }

@@ -18,6 +18,10 @@ final class BrokerConf {
 
     private static final String PASSTHROUGH = "bookkeeper_";
 
+    /** They choose the bookies of new ledgers. Their classes and scripts need not exist where a command runs. */
+    private static final Pattern PLACEMENT = Pattern.compile(
+            PASSTHROUGH + "(repp.*|networkTopology.*|.*(Placement|Racks|Zones|FaultDomains|solationBookieGroups).*)");
+
     /** Settings of the BookKeeper client by the broker's name for them. */
     private static final Map<String, String> TLS = Map.of(
             "bookkeeperTLSProviderFactoryClass", "tlsProviderFactoryClass",
@@ -46,7 +50,7 @@ final class BrokerConf {
         return new ClusterAddress(
                 metadataUrl(),
                 file("metadataStoreConfigPath"),
-                value(PASSTHROUGH + "metadataServiceUri").or(() -> value("bookkeeperMetadataServiceUri")),
+                bookkeeperUrl(),
                 clientSettings(),
                 value("managedLedgerPassword").orElse(""),
                 connectTimeout,
@@ -76,6 +80,14 @@ final class BrokerConf {
         return HAS_PREFIX.matcher(url).lookingAt() ? url : "zk:" + url;
     }
 
+    /** The setting of the client takes precedence, but Pulsar's driver ignores it unless the stores are separate. */
+    private Optional<String> bookkeeperUrl() {
+        Optional<String> separate = value("bookkeeperMetadataServiceUri");
+        return value(PASSTHROUGH + "metadataServiceUri")
+                .filter(url -> separate.isPresent() || !url.startsWith("metadata-store:"))
+                .or(() -> separate);
+    }
+
     private Map<String, String> clientSettings() {
         Map<String, String> settings = new HashMap<>();
         value("bookkeeperUseV2WireProtocol")
@@ -94,7 +106,8 @@ final class BrokerConf {
                     .ifPresent(value -> settings.put(name, value)));
         }
         conf.stringPropertyNames().stream()
-                .filter(key -> key.startsWith(PASSTHROUGH))
+                .filter(key ->
+                        key.startsWith(PASSTHROUGH) && !PLACEMENT.matcher(key).matches())
                 .forEach(key -> settings.put(
                         key.substring(PASSTHROUGH.length()),
                         conf.getProperty(key).strip()));

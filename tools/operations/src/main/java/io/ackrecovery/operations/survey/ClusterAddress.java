@@ -36,6 +36,7 @@ public record ClusterAddress(
         Duration readTimeout,
         BrokerStorage storage) {
 
+    /** A broker waits 30 s. An audit makes ten attempts for each log, and has to end while a bookie hangs. */
     static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
     private static final String ROCKSDB = "rocksdb:";
@@ -114,6 +115,10 @@ public record ClusterAddress(
 
     boolean isOxia() {
         return metadataUrl.startsWith("oxia:");
+    }
+
+    boolean isZooKeeper() {
+        return metadataUrl.startsWith(ZOOKEEPER);
     }
 
     Optional<Path> rocksDb() {

@@ -218,7 +218,8 @@ final class ClusterConnection {
     }
 
     private ReadOnlyCluster open(MetadataStoreExtended connected) {
-        MetadataStoreExtended store = ReadOnlyMetadata.of(connected);
+        MetadataStoreExtended store = ReadOnlyMetadata.of(
+                address.isZooKeeper() ? ClientLimits.withTimeout(connected, address.connectTimeout()) : connected);
         try {
             ClientConfiguration conf = configuration(store);
             BookKeeper client = new BookKeeper(conf);
@@ -238,6 +239,10 @@ final class ClusterConnection {
             Thread.currentThread().interrupt();
             throw new CompletionException(new LogUnavailable("interrupted while connecting to BookKeeper", e));
         } catch (Exception e) {
+            Optional<String> missing = ClientLimits.missingClass(e);
+            if (missing.isPresent()) {
+                throw new CompletionException(new LogRefused(missing.get(), e));
+            }
             throw new CompletionException(
                     isFailedLogin(e)
                             ? new LogRefused(NO_LOGIN, e)
@@ -261,7 +266,7 @@ final class ClusterConnection {
         }
     }
 
-    /** Like a broker: wire protocol v2, no throttling, running bookies first. The given settings take precedence. */
+    /** Like a broker: wire protocol v2, no throttling, running bookies first. The given settings override these. */
     private ClientConfiguration configuration(MetadataStoreExtended store) throws Exception {
         ClientConfiguration conf = new ClientConfiguration();
         conf.setUseV2WireProtocol(true);
@@ -269,6 +274,11 @@ final class ClusterConnection {
         conf.setReorderReadSequenceEnabled(true);
         conf.setReadEntryTimeout((int) address.readTimeout().toSeconds());
         address.clientSettings().forEach(conf::setProperty);
+        // Brokers derive their frame from maxMessageSize, and a larger entry looks like a faulty bookie. The decoder
+        // allocates only what arrives.
+        conf.setNettyMaxFrameSizeBytes(Integer.MAX_VALUE);
+        // Instead of managedLedgerDigestType.
+        conf.setEnableDigestTypeAutodetection(true);
         if (address.bookkeeperUrl().isPresent() && bookKeeperStore.isEmpty()) {
             conf.setMetadataServiceUri(address.bookkeeperUrl().get());
         } else {

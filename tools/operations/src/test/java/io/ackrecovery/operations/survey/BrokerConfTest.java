@@ -86,6 +86,34 @@ class BrokerConfTest {
                         "numChannelsPerBookie", "3"));
     }
 
+    @Test
+    void leavesOutPlacementSettings() throws IOException {
+        assertThat(read(URL + """
+                bookkeeper_ensemblePlacementPolicy=my.Policy
+                bookkeeper_reppDnsResolverClass=my.Resolver
+                bookkeeper_networkTopologyScriptFileName=racks.sh
+                bookkeeper_enforceMinNumRacksPerWriteQuorum=true
+                bookkeeper_desiredNumZonesPerWriteQuorum=3
+                bookkeeper_enforceMinNumFaultDomainsForWrite=true
+                bookkeeper_diskWeightBasedPlacementEnabled=true
+                bookkeeper_isolationBookieGroups=fast
+                bookkeeper_secondaryIsolationBookieGroups=slow
+                bookkeeper_enableBookieFailureTracking=false
+                """).clientSettings()).containsOnlyKeys("enableBookieFailureTracking");
+    }
+
+    @Test
+    void theClientsOwnMetadataAddressTakesPrecedenceAsInABroker() throws IOException {
+        String own = "bookkeeper_metadataServiceUri=";
+        String separate = "bookkeeperMetadataServiceUri=metadata-store:zk:b:2181\n";
+
+        assertThat(read(URL + own + "zk+hierarchical://c:2181/ledgers").bookkeeperUrl())
+                .contains("zk+hierarchical://c:2181/ledgers");
+        assertThat(read(URL + separate + own + "metadata-store:zk:c:2181").bookkeeperUrl())
+                .contains("metadata-store:zk:c:2181");
+        assertThat(read(URL + own + "metadata-store:zk:c:2181").bookkeeperUrl()).isEmpty();
+    }
+
     /** The broker.conf of a distribution names a TLS provider, although TLS is off. */
     @Test
     void ignoresTlsSettingsUnlessTlsIsOn() throws IOException {
