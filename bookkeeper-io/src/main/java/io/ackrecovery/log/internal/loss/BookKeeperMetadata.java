@@ -17,7 +17,6 @@ import org.apache.pulsar.metadata.api.MetadataStore;
 import org.apache.pulsar.metadata.api.MetadataStoreException;
 import org.apache.pulsar.metadata.api.Stat;
 import org.apache.pulsar.metadata.bookkeeper.AbstractMetadataDriver;
-import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.ZooKeeper;
 
@@ -111,7 +110,7 @@ public final class BookKeeperMetadata {
                         found.complete(Optional.empty());
                     } else {
                         found.completeExceptionally(
-                                new MetadataStoreException(KeeperException.create(Code.get(code), path)));
+                                new MetadataStoreException("cannot read " + path + " in ZooKeeper: " + Code.get(code)));
                     }
                 },
                 null);
