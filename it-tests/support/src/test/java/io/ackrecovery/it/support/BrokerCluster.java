@@ -27,6 +27,8 @@ import org.apache.pulsar.common.naming.NamespaceName;
 import org.apache.pulsar.common.naming.SystemTopicNames;
 import org.apache.pulsar.common.partition.PartitionedTopicMetadata;
 import org.apache.pulsar.common.policies.data.ClusterData;
+import org.apache.pulsar.common.policies.data.Policies;
+import org.apache.pulsar.common.policies.data.PoliciesUtil;
 import org.apache.pulsar.common.policies.data.TenantInfo;
 import org.apache.pulsar.functions.runtime.thread.ThreadRuntimeFactory;
 import org.apache.pulsar.functions.worker.PulsarWorkerService;
@@ -164,6 +166,19 @@ public final class BrokerCluster implements AutoCloseable {
             "--initial-num-transaction-coordinators=" + coordinators,
             "--initial-num-stream-storage-containers=0"
         });
+        // As in the other layouts, the owner of one coordinator owns them all.
+        MetadataStore store = MetadataStoreFactory.create(
+                metadataUrl(), MetadataStoreConfig.builder().build());
+        try {
+            store.getMetadataCache(Policies.class)
+                    .readModifyUpdate("/admin/policies/" + NamespaceName.SYSTEM_NAMESPACE, policies -> {
+                        policies.bundles = PoliciesUtil.defaultBundle();
+                        return policies;
+                    })
+                    .get();
+        } finally {
+            store.close();
+        }
     }
 
     /** The settings of Pulsar's {@code functions_worker.yml} that have no default, with functions as threads. */
