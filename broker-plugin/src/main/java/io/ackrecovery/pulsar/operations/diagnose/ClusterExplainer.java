@@ -57,8 +57,8 @@ record ClusterExplainer(ClusterFacts seen, long now) {
         if (!seen.hasSearched()) {
             lines.add("Not checked: whether bookies have come back empty. Run pulsar-admin ack-recovery diagnose.");
         }
-        lines.add(
-                "Not checked: slow consumers, scalable topics, topic policies and most stored data. audit reads the logs.");
+        lines.add("Not checked: slow consumers, scalable topics, topic policies, and ledgers beyond a sample."
+                + " audit reads the logs.");
         return lines;
     }
 

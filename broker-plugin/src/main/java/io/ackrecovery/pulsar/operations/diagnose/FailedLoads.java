@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pulsar.common.naming.TopicName;
 
@@ -38,10 +39,16 @@ record FailedLoads(LoadEvents events) {
                         TopicDamage.Kind.LOAD, load.error(), ledger.orElse(null), events.timeOf(load))));
     }
 
-    /** The latest failures that would happen again. No client may have retried since a repair, so each is checked. */
-    CompletableFuture<List<Symptom>> lasting(LedgerChecks checks) {
+    /**
+     * The latest failures that would happen again. No client may have retried since a repair, so each is checked.
+     *
+     * @param omitted gets a clause if there is no symptom, but the limit has left out failures
+     */
+    CompletableFuture<List<Symptom>> lasting(LedgerChecks checks, Consumer<String> omitted) {
+        List<Failed> open = events.latest(Integer.MAX_VALUE);
+        int unchecked = Math.max(0, open.size() - MAX_CHECKED);
         return Stages.forEach(
-                        events.latest(MAX_CHECKED),
+                        open.subList(unchecked, open.size()),
                         MAX_CHECKED,
                         load -> symptom(
                                 load,
@@ -49,7 +56,16 @@ record FailedLoads(LoadEvents events) {
                                 () -> checks.broker()
                                         .getBrokerService()
                                         .isTopicNsOwnedByBrokerAsync(TopicName.get(load.topic()))))
-                .thenApply(found -> found.stream().flatMap(Optional::stream).toList());
+                .thenApply(found -> {
+                    List<Symptom> symptoms =
+                            found.stream().flatMap(Optional::stream).toList();
+                    if (symptoms.isEmpty() && unchecked > 0) {
+                        omitted.accept(unchecked + " of " + open.size() + " failed loads on broker "
+                                + checks.broker().getBrokerId() + ", such as that of "
+                                + open.get(unchecked - 1).topic());
+                    }
+                    return symptoms;
+                });
     }
 
     /** Fails with the search for an obstacle, unless the load keeps failing: that is a symptom without any cause. */

@@ -36,10 +36,10 @@ final class Investigation {
 
     static final int MAX_PARTITIONS = 1024;
     static final int MAX_TRANSACTIONS = 10;
+    static final int MAX_UNLOADED = 16;
     static final String COORDINATORS = "persistent://pulsar/system/transaction_coordinator_assign";
 
     private static final int MAX_PARTICIPANTS = 16;
-    private static final int MAX_UNLOADED = 16;
     private static final int AT_ONCE = 32;
 
     private record Reply<T>(Owner owner, T facts) {}
@@ -149,11 +149,11 @@ final class Investigation {
                                 false))));
     }
 
-    /** The limit needs no mention: the other partitions are findings too, and their owners report a failed load. */
+    /** Idle partitions are normal, so their finding names the limit, and the diagnosis is complete. */
     private CompletableFuture<Map<String, CopyFacts>> obstacles(List<TopicFacts> look) {
         Map<String, CopyFacts> found = new ConcurrentHashMap<>();
         List<String> unloaded = look.stream()
-                .filter(each -> each.state() == TopicFacts.State.NOT_LOADED || each.state() == TopicFacts.State.LOADING)
+                .filter(Investigation::needsLoad)
                 .map(TopicFacts::topic)
                 .limit(MAX_UNLOADED)
                 .toList();
@@ -179,6 +179,10 @@ final class Investigation {
                     snapshotScan = CheckResult.notExamined("the snapshots for its next load: " + reason(failure));
                     return Optional.empty();
                 }));
+    }
+
+    static boolean needsLoad(TopicFacts partition) {
+        return partition.state() == TopicFacts.State.NOT_LOADED || partition.state() == TopicFacts.State.LOADING;
     }
 
     private static Stream<Hold> holds(List<TopicFacts> look) {

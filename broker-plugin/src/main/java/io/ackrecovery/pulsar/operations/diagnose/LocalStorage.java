@@ -93,7 +93,7 @@ final class LocalStorage {
         });
         Set<String> omitted = new ConcurrentSkipListSet<>();
         CompletableFuture<List<Symptom>> failed =
-                orOmitted(() -> loads.lasting(checks), List.of(), "failed loads", omitted);
+                orOmitted(() -> loads.lasting(checks, omitted::add), List.of(), "failed loads", omitted);
         CompletableFuture<List<Symptom>> skipped =
                 orOmitted(() -> skipped(topics), List.of(), "skipped snapshots", omitted);
         CompletableFuture<List<Symptom>> awaited = orOmitted(this::awaitedSnapshots, List.of(), "snapshots", omitted);
@@ -198,7 +198,7 @@ final class LocalStorage {
         return completedFuture(waiting).thenComposeAsync(cursors -> read(cursors, omitted), later);
     }
 
-    private CompletableFuture<List<StuckCursor>> read(List<WaitingCursor> waiting, Set<String> omitted) {
+    CompletableFuture<List<StuckCursor>> read(List<WaitingCursor> waiting, Set<String> omitted) {
         List<WaitingCursor> still = waiting.stream()
                 .filter(WaitingCursor::standsStill)
                 .sorted(Comparator.comparing(WaitingCursor::readPosition))

@@ -99,13 +99,19 @@ record TopicFindings(Observations seen) {
                 .step(TopicAdvice.forFenced(partition.topic()));
     }
 
-    private static Draft notLoaded(Optional<TopicDamage> failed, long now) {
+    private Draft notLoaded(Optional<TopicDamage> failed, long now) {
         return failed.isPresent() && now - failed.get().at() <= FailedLoads.RECENT.toMillis()
                 ? withError(Cause.LOAD_FAILING, "The last load of the topic has failed.", failed)
                         .detail(UNEXPLAINED)
                 : withError(Cause.NOT_LOADED, "No broker has loaded the topic.", failed)
-                        .detail("Not checked: whether clients are waiting. They can time out if the namespace's topic"
-                                + " __change_events or its schema cannot be read.");
+                        .detail("Not checked: " + uncheckedLoads() + "whether clients are waiting. They can time out if"
+                                + " the namespace's topic __change_events or its schema cannot be read.");
+    }
+
+    private String uncheckedLoads() {
+        return seen.partitions().stream().filter(Investigation::needsLoad).count() > Investigation.MAX_UNLOADED
+                ? "the ledgers of idle partitions after the first " + Investigation.MAX_UNLOADED + ", and "
+                : "";
     }
 
     private static Draft withError(Cause cause, String summary, Optional<TopicDamage> failed) {

@@ -227,6 +227,13 @@ class ClusterExplainerTest {
     }
 
     @Test
+    void anAllClearSaysThatTheLedgersAreASample() {
+        ClusterDiagnosis diagnosis = explain(EmptiedBookies.NONE);
+        assertThat(diagnosis.checked().toString()).contains("ledgers beyond a sample");
+        assertThat(diagnosis.incomplete()).isEmpty();
+    }
+
+    @Test
     void anUnfinishedSearchForEmptiedBookiesIsNoAllClear() {
         assertThat(explain(EmptiedBookies.notExamined("slow")).incomplete())
                 .containsExactly("Not examined: whether bookies have come back empty: slow.");

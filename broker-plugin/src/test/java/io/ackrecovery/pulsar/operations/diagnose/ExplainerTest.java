@@ -494,6 +494,48 @@ class ExplainerTest {
         assertThat(diagnosis.incomplete()).containsExactly("Not examined: the open transactions after the first 10.");
     }
 
+    @Test
+    void aFailedCheckOfTheLoadIsNotExamined() {
+        cluster.put(TopicFacts.notLoaded(TOPIC, OWNER));
+        cluster.obstacle = CompletableFuture.failedFuture(new TimeoutException("bk1 is slow"));
+
+        assertThat(cluster.diagnose().incomplete())
+                .singleElement()
+                .asString()
+                .contains("Not examined: whether the topic can be loaded: ", "bk1 is slow");
+        assertThat(cluster.diagnoseAsTenant().incomplete().toString())
+                .contains("whether the topic can be loaded")
+                .doesNotContain("bk1");
+    }
+
+    @Test
+    void aFailedScanOfTheSnapshotsOfALoadedTopicIsNamedButFailsNoScript() {
+        loaded(TOPIC, IDLE);
+        cluster.snapshots = CompletableFuture.failedFuture(new TimeoutException("bk1 is slow"));
+
+        assertThat(cluster.diagnose().checked().toString())
+                .contains("Not checked: the snapshots for its next load: ", "bk1 is slow");
+        assertThat(cluster.diagnose().incomplete()).isEmpty();
+        assertThat(cluster.diagnoseAsTenant().checked().toString())
+                .contains("Not checked: the snapshots for its next load")
+                .doesNotContain("bk1");
+    }
+
+    @Test
+    void idlePartitionsBeyondTheLimitAreNamedButFailNoScript() {
+        for (int index = 0; index < 16; index++) {
+            cluster.put(TopicFacts.notLoaded(TOPIC + "-partition-" + index, OWNER));
+        }
+        assertThat(cluster.diagnose().toString()).doesNotContain("after the first");
+
+        cluster.put(TopicFacts.notLoaded(TOPIC + "-partition-16", OWNER));
+        assertThat(cluster.diagnose().findings())
+                .singleElement()
+                .satisfies(idle -> assertThat(idle.details().toString())
+                        .contains("Not checked: the ledgers of idle partitions after the first 16, and whether"));
+        assertThat(cluster.diagnose().incomplete()).isEmpty();
+    }
+
     private Finding only(String cause) {
         List<Finding> findings = cluster.diagnose().findings();
         assertThat(findings).extracting(Finding::cause).containsExactly(cause);

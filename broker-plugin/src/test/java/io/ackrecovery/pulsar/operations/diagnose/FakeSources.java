@@ -39,6 +39,7 @@ final class FakeSources implements Sources {
     final List<String> requests = new ArrayList<>();
     CompletableFuture<Set<Fact>> recorded = completedFuture(Set.of());
     CompletableFuture<Optional<LedgerChecks.Snapshots>> snapshots = completedFuture(Optional.empty());
+    CompletableFuture<Optional<CopyFacts>> obstacle = completedFuture(Optional.empty());
     BookieFacts bookies = new BookieFacts(2, List.of(), List.of("bk2:3181"), 2);
     Runnable betweenLooks = () -> {};
     ClusterFacts around = new ClusterFacts(
@@ -138,6 +139,6 @@ final class FakeSources implements Sources {
 
     @Override
     public CompletableFuture<Optional<CopyFacts>> obstacleToLoad(String topic) {
-        return completedFuture(Optional.empty());
+        return obstacle;
     }
 }

@@ -11,6 +11,7 @@ import io.ackrecovery.cli.hanging.HangingComparison;
 import io.ackrecovery.cli.hanging.Suspects;
 import io.ackrecovery.cli.internal.TopicEntries;
 import io.ackrecovery.log.LogException;
+import io.ackrecovery.log.internal.loss.RegisteredBookies;
 import io.ackrecovery.operations.bookies.EmptiedBookieSearch;
 import io.ackrecovery.operations.bookies.EmptiedBookies;
 import io.ackrecovery.operations.survey.FoundLog;
@@ -30,12 +31,14 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /** Connects to a Pulsar cluster, examines all selected logs and returns the report. Blocks. */
 record Audit(
@@ -65,7 +68,7 @@ record Audit(
             try (ReadOnlyCluster cluster = PulsarClusterOptions.connect(options.address())) {
                 reports = examine(cluster, suspects);
                 emptied = emptiedBookies(cluster);
-                bookies = bookies(cluster, notExamined);
+                bookies = bookies(cluster.copyChecks().registered(), notExamined);
             }
             progress.comparing();
             HangingComparison hanging = check.run(suspects);
@@ -88,14 +91,13 @@ record Audit(
     }
 
     /** Null if the metadata store does not list them, which must not cost the results of the logs. */
-    private static BookieStates bookies(ReadOnlyCluster cluster, List<String> notExamined) throws InterruptedException {
+    static BookieStates bookies(CompletableFuture<RegisteredBookies> listing, List<String> notExamined)
+            throws InterruptedException {
         return Await.result(
-                cluster.copyChecks()
-                        .registered()
-                        .thenApply(BookieStates::of)
+                listing.thenApply(BookieStates::of)
                         .orTimeout(BOOKIES_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                         .exceptionally(failure -> {
-                            notExamined.add("whether enough bookies are writable for a load: " + Causes.text(failure));
+                            notExamined.add(AuditScope.WRITABLE_BOOKIES + ": " + Causes.text(failure));
                             return null;
                         }),
                 LIST_TIMEOUT);
@@ -124,18 +126,23 @@ record Audit(
         MeteredLogs logs = new MeteredLogs(cluster.logs(settings.log()), Ticker.system());
         try (Replays replays =
                 new Replays(config, logs, observer, options.logTimeout(), PendingAckFailurePolicy.standard())) {
+            LogExamination examination = new LogExamination(
+                    cluster,
+                    logs,
+                    replays,
+                    options.skipLostData(),
+                    options.bookies(),
+                    listing.shared(),
+                    clock,
+                    suspects);
+            Map<String, LogException> undecided = listing.undecided();
             return examine(
                     found,
-                    listing.undecided(),
-                    new LogExamination(
-                            cluster,
-                            logs,
-                            replays,
-                            options.skipLostData(),
-                            options.bookies(),
-                            listing.shared(),
-                            clock,
-                            suspects));
+                    log -> undecided.containsKey(log.name())
+                            ? examination.unreadable(log, undecided.get(log.name()))
+                            : examination.examine(log),
+                    options.parallelism() + AHEAD,
+                    progress);
         }
     }
 
@@ -168,19 +175,18 @@ record Audit(
         }
     }
 
-    private List<LogReport> examine(
-            List<FoundLog> found, Map<String, LogException> undecided, LogExamination examination)
+    static List<LogReport> examine(
+            List<FoundLog> found,
+            Function<FoundLog, CompletionStage<LogReport>> examination,
+            int maxConcurrent,
+            AuditProgress progress)
             throws InterruptedException {
         Map<String, LogReport> reports = new ConcurrentSkipListMap<>();
-        int maxConcurrent = options.parallelism() + AHEAD;
         Queue<RuntimeException> failures = new ConcurrentLinkedQueue<>();
         Semaphore slots = new Semaphore(maxConcurrent);
         for (FoundLog log : found) {
-            acquire(slots, 1, reports, found.size());
-            CompletionStage<LogReport> examined = undecided.containsKey(log.name())
-                    ? examination.unreadable(log, undecided.get(log.name()))
-                    : examination.examine(log);
-            examined.whenComplete((report, failure) -> {
+            acquire(slots, 1, reports, found.size(), progress);
+            examination.apply(log).whenComplete((report, failure) -> {
                 if (report != null) {
                     reports.put(report.log(), report);
                 } else {
@@ -189,7 +195,7 @@ record Audit(
                 slots.release();
             });
         }
-        acquire(slots, maxConcurrent, reports, found.size());
+        acquire(slots, maxConcurrent, reports, found.size(), progress);
         if (!failures.isEmpty()) {
             // A report without that log could give an all-clear.
             throw failures.remove();
@@ -197,7 +203,8 @@ record Audit(
         return List.copyOf(reports.values());
     }
 
-    private void acquire(Semaphore slots, int count, Map<String, LogReport> reports, int total)
+    private static void acquire(
+            Semaphore slots, int count, Map<String, LogReport> reports, int total, AuditProgress progress)
             throws InterruptedException {
         while (!slots.tryAcquire(count, REFRESH_MILLIS, TimeUnit.MILLISECONDS)) {
             progress.show(reports.values(), total);

@@ -125,6 +125,9 @@ record AuditReport(
         if (emptiedBookies.hasFailed()) {
             notExamined.add("whether bookies have come back empty");
         }
+        if (scope.omitsWritableBookies()) {
+            notExamined.add(AuditScope.WRITABLE_BOOKIES);
+        }
         int findings = partial + stops + damagedSnapshots.size() + emptiedBookies.ledgers();
         return CheckResult.of(findings + (hasOnlyReadOnlyBookies() ? 1 : 0), notExamined);
     }

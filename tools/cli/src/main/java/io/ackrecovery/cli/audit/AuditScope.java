@@ -16,6 +16,8 @@ import java.util.stream.Stream;
  */
 record AuditScope(String topics, List<String> bookies, List<String> notExamined) {
 
+    static final String WRITABLE_BOOKIES = "whether enough bookies are writable for a load";
+
     private static final String UNKNOWN = "unknown";
     private static final String UNKNOWN_FILTER =
             "logs outside the filter, which this document of an earlier version does not name";
@@ -60,6 +62,10 @@ record AuditScope(String topics, List<String> bookies, List<String> notExamined)
                 topics,
                 bookies,
                 Stream.concat(notExamined.stream(), failed.stream()).toList());
+    }
+
+    boolean omitsWritableBookies() {
+        return notExamined.stream().anyMatch(what -> what.startsWith(WRITABLE_BOOKIES));
     }
 
     boolean omitsTopicEntries() {

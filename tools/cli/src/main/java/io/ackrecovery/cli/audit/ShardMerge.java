@@ -90,7 +90,11 @@ final class ShardMerge {
                 .flatMap(shard -> shard.logs().stream())
                 .sorted(Comparator.comparing(LogReport::log))
                 .toList();
-        AuditReport any = shards.get(0);
+        // One listing of the bookies serves all shards.
+        AuditReport any = shards.stream()
+                .filter(shard -> !shard.scope().omitsWritableBookies())
+                .findFirst()
+                .orElse(shards.get(0));
         return AuditReport.of(
                 any.metadataUrl(),
                 Shard.ALL,

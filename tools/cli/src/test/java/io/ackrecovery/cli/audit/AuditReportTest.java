@@ -1,6 +1,7 @@
 package io.ackrecovery.cli.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.ackrecovery.cli.Colors;
 import io.ackrecovery.cli.ExitCode;
@@ -16,15 +17,20 @@ import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.MalformedEntry;
 import io.ackrecovery.operations.advice.Advice;
 import io.ackrecovery.operations.bookies.EmptiedBookies;
+import io.ackrecovery.operations.survey.FoundLog;
 import io.ackrecovery.operations.survey.LogFilter;
 import io.ackrecovery.store.internal.CleanUp;
 import io.ackrecovery.supervisor.status.Gap;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -81,6 +87,46 @@ class AuditReportTest {
                 HangingComparison.NONE,
                 EmptiedBookies.NONE,
                 null);
+    }
+
+    @Test
+    void aFailedListingOfTheBookiesIsNoAllClear() throws InterruptedException {
+        List<String> failed = new ArrayList<>();
+        BookieStates bookies = Audit.bookies(CompletableFuture.failedFuture(new IOException("no session")), failed);
+        AuditReport report = AuditReport.of(
+                "zk:x",
+                Shard.ALL,
+                AuditScope.of(LogFilter.ALL, Set.of()).without(failed),
+                false,
+                Instant.EPOCH,
+                Duration.ZERO,
+                List.of(log("a", LogVerdict.LOADS, 1L, 1L)),
+                HangingComparison.NONE,
+                EmptiedBookies.NONE,
+                bookies);
+
+        assertThat(report.exitCode()).isEqualTo(ExitCode.UNREACHABLE);
+        assertThat(table(report, false))
+                .containsIgnoringWhitespaces(
+                        "no session", "Not known: whether enough bookies are writable for a load.");
+    }
+
+    @Test
+    void anExaminationThatThrowsLeavesNoReportWithoutItsLog() {
+        List<FoundLog> found =
+                List.of(new FoundLog("a", Optional.empty(), List.of()), new FoundLog("b", Optional.empty(), List.of()));
+        AuditProgress progress = new AuditProgress(new ProgressLine(new PrintWriter(new StringWriter())), () -> 0);
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> Audit.examine(
+                        found,
+                        each -> each.name().equals("a")
+                                ? CompletableFuture.failedFuture(new ArithmeticException("broken"))
+                                : CompletableFuture.completedFuture(log("b", LogVerdict.LOADS, 1L, 1L)),
+                        1,
+                        progress))
+                .withMessage("no report about log a")
+                .withCauseInstanceOf(ArithmeticException.class);
     }
 
     @Test

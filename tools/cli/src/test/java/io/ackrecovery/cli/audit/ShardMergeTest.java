@@ -64,6 +64,36 @@ class ShardMergeTest {
     }
 
     @Test
+    void needsTheListOfBookiesFromOneShard() throws IOException {
+        Path first = withoutBookies("1/2");
+
+        assertThat(ShardMerge.of(List.of(first, file("listed", report("2/2"))))
+                        .exitCode()
+                        .code())
+                .isZero();
+        assertThat(ShardMerge.of(List.of(first, withoutBookies("2/2")))
+                        .exitCode()
+                        .code())
+                .isEqualTo(3);
+    }
+
+    private Path withoutBookies(String shard) throws IOException {
+        return file(
+                shard.substring(0, 1),
+                AuditReport.of(
+                        "zk:x",
+                        Shard.parse(shard),
+                        AuditScope.of(LogFilter.ALL, Set.of()).without(List.of(AuditScope.WRITABLE_BOOKIES + ": slow")),
+                        false,
+                        BEGUN,
+                        Duration.ZERO,
+                        List.of(),
+                        HangingComparison.NONE,
+                        EmptiedBookies.NONE,
+                        null));
+    }
+
+    @Test
     void rejectsMissingShards() throws IOException {
         assertRejected("--merge: missing shards: 1/4, 3/4", file("4", report("4/4")), file("2", report("2/4")));
     }
