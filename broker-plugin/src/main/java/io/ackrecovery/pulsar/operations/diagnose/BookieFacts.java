@@ -6,9 +6,13 @@ import io.ackrecovery.operations.advice.PlacementAdvice;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.apache.bookkeeper.client.BKException;
 import org.apache.bookkeeper.client.BookKeeper;
+import org.apache.bookkeeper.client.EnsemblePlacementPolicy;
+import org.apache.bookkeeper.client.EnsemblePlacementPolicy.PlacementPolicyAdherence;
 import org.apache.bookkeeper.net.BookieId;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.ServiceConfiguration;
@@ -18,7 +22,7 @@ import org.apache.pulsar.broker.ServiceConfiguration;
  *
  * @param down the bookies that have a cookie and are not registered
  * @param needed the writable bookies that a new ledger needs with the broker's defaults
- * @param lacksRacks whether racks are enforced, and no such ledger can be placed although enough bookies are writable
+ * @param lacksRacks whether enough bookies are writable, but not in the racks that are enforced for such a ledger
  */
 public record BookieFacts(int writable, List<String> readOnly, List<String> down, int needed, boolean lacksRacks) {
 
@@ -33,54 +37,72 @@ public record BookieFacts(int writable, List<String> readOnly, List<String> down
     static final BookieFacts UNKNOWN = new BookieFacts(0, List.of(), List.of(), 0);
 
     public static CompletableFuture<BookieFacts> of(PulsarService broker) {
-        ServiceConfiguration conf = broker.getConfiguration();
-        int needed =
-                needed(conf, conf.getManagedLedgerDefaultEnsembleSize(), conf.getManagedLedgerDefaultWriteQuorum());
         return RegisteredBookies.of(broker.getBookKeeperClient())
-                .thenApply(bookies -> new BookieFacts(
-                        bookies.writable().size(),
-                        bookies.readOnly().stream()
-                                .map(BookieId::getId)
-                                .sorted()
-                                .toList(),
-                        bookies.down(),
-                        needed));
+                .thenApply(bookies -> listed(bookies, broker.getConfiguration(), false));
+    }
+
+    private static BookieFacts listed(RegisteredBookies bookies, ServiceConfiguration conf, boolean lacksRacks) {
+        return new BookieFacts(
+                bookies.writable().size(),
+                bookies.readOnly().stream().map(BookieId::getId).sorted().toList(),
+                bookies.down(),
+                needed(conf),
+                lacksRacks);
     }
 
     /** Like {@link #of}, and finds out whether racks are lacking. */
     static CompletableFuture<BookieFacts> withRacks(PulsarService broker) {
         ServiceConfiguration conf = broker.getConfiguration();
         BookKeeper client = broker.getBookKeeperClient();
-        return of(broker)
-                .thenCompose(listed -> !conf.isBookkeeperClientEnforceMinNumRacksPerWriteQuorum()
-                                || listed.writable < listed.needed
-                        ? CompletableFuture.completedFuture(listed)
+        return RegisteredBookies.of(client)
+                .thenCompose(bookies -> !conf.isBookkeeperClientEnforceMinNumRacksPerWriteQuorum()
+                                || bookies.writable().size() < needed(conf)
+                        ? CompletableFuture.completedFuture(listed(bookies, conf, false))
                         // Not on a thread of the metadata store, for which the holder of the policy's lock can wait.
                         : CompletableFuture.supplyAsync(
-                                () -> new BookieFacts(
-                                        listed.writable,
-                                        listed.readOnly,
-                                        listed.down,
-                                        listed.needed,
-                                        !canPlace(client, conf, listed.needed)),
+                                () -> listed(
+                                        bookies,
+                                        conf,
+                                        lacksRacks(
+                                                client.getClientCtx().getPlacementPolicy(), conf, bookies.writable())),
                                 client.getMainWorkerPool()));
     }
 
-    /** Only the policy knows the racks, because a script or a class of the operator can supply them. Creates nothing. */
-    private static boolean canPlace(BookKeeper client, ServiceConfiguration conf, int ensemble) {
+    /**
+     * Only the policy knows the racks, because a script or a class of the operator can supply them. Its refusal alone
+     * proves nothing, since it also applies isolation groups.
+     */
+    static boolean lacksRacks(EnsemblePlacementPolicy policy, ServiceConfiguration conf, Set<BookieId> writable) {
+        if (canPlace(policy, conf)) {
+            return false;
+        }
+        // An ensemble of one adheres unless its bookie has no rack.
+        Set<BookieId> inRacks = writable.stream()
+                .filter(bookie -> policy.isEnsembleAdheringToPlacementPolicy(List.of(bookie), 1, 1)
+                        != PlacementPolicyAdherence.FAIL)
+                .collect(Collectors.toSet());
+        return inRacks.size() < needed(conf)
+                || !policy.areAckedBookiesAdheringToPlacementPolicy(
+                        inRacks, conf.getManagedLedgerDefaultWriteQuorum(), conf.getManagedLedgerDefaultAckQuorum());
+    }
+
+    /** Creates nothing. */
+    private static boolean canPlace(EnsemblePlacementPolicy policy, ServiceConfiguration conf) {
         try {
-            client.getClientCtx()
-                    .getPlacementPolicy()
-                    .newEnsemble(
-                            ensemble,
-                            conf.getManagedLedgerDefaultWriteQuorum(),
-                            conf.getManagedLedgerDefaultAckQuorum(),
-                            Map.of(),
-                            new HashSet<>());
+            policy.newEnsemble(
+                    needed(conf),
+                    conf.getManagedLedgerDefaultWriteQuorum(),
+                    conf.getManagedLedgerDefaultAckQuorum(),
+                    Map.of(),
+                    new HashSet<>());
             return true;
         } catch (BKException.BKNotEnoughBookiesException refused) {
             return false;
         }
+    }
+
+    private static int needed(ServiceConfiguration conf) {
+        return needed(conf, conf.getManagedLedgerDefaultEnsembleSize(), conf.getManagedLedgerDefaultWriteQuorum());
     }
 
     /** Pulsar passes on only the text of BookKeeper's error. */
