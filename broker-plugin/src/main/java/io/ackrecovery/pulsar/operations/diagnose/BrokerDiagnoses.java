@@ -10,6 +10,7 @@ import io.ackrecovery.admin.internal.OnBehalfOf;
 import io.ackrecovery.admin.recoveries.Caller;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.log.TopicNames;
+import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.logs.SnapshotScans;
 import io.ackrecovery.pulsar.operations.hanging.check.RecentSkips;
 import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionLookup;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -142,17 +144,26 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
 
     @Override
     public CompletionStage<?> brokerFacts(boolean onlyCoordinators) {
+        List<String> omitted = new CopyOnWriteArrayList<>();
+        CompletableFuture<List<String>> stuck =
+                run(() -> Stages.call(connections::find).exceptionally(failure -> {
+                    omitted.add("the connections of broker " + broker.getBrokerId() + " to bookies: "
+                            + Causes.text(failure));
+                    return List.of();
+                }));
         CompletableFuture<BrokerFacts> facts = run(() -> summary.collect(onlyCoordinators, clock.millis()))
                 .thenCompose(local.checks()::withCopies)
                 .thenCombine(
-                        run(connections::find),
+                        stuck,
                         (found, bookies) -> bookies.isEmpty()
                                 ? found
                                 : found.with(new BrokerFacts.Stuck(broker.getBrokerId(), bookies)));
         return onlyCoordinators
                 ? facts
                 : facts.thenCombine(
-                        run(storage::collect), (own, stored) -> own.with(stored.without(summary.omitted())));
+                        run(storage::collect),
+                        (own, stored) ->
+                                own.with(stored.without(summary.omitted()).without(omitted)));
     }
 
     private BrokerSources sources(Brokers brokers, Caller caller) {

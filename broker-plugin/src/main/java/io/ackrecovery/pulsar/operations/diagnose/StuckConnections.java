@@ -54,13 +54,21 @@ final class StuckConnections {
     }
 
     static StuckConnections of(Supplier<BookKeeper> client, Executor threads) {
-        return new StuckConnections(
-                () -> StockInternals.connectingTo(client.get().getClientCtx().getBookieClient()),
-                bookie -> accepts(client.get(), bookie),
-                threads);
+        return new StuckConnections(() -> connecting(client), bookie -> accepts(client.get(), bookie), threads);
     }
 
-    /** Their sorted ids. Answers at once unless the client is connecting. A bookie that cannot be tried is not stuck. */
+    private static Set<BookieId> connecting(Supplier<BookKeeper> client) {
+        try {
+            return StockInternals.connectingTo(client.get().getClientCtx().getBookieClient());
+        } catch (UnsupportedOperationException otherStorage) {
+            return Set.of();
+        }
+    }
+
+    /**
+     * Their sorted ids. Answers at once unless the client is connecting. A bookie that cannot be reached is not stuck.
+     * Fails if the search takes too long.
+     */
     synchronized CompletableFuture<List<String>> find() {
         if (latest.isDone()) {
             latest = Stages.forEach(
@@ -72,7 +80,7 @@ final class StuckConnections {
                             this::ifStuck)
                     .thenApply(found -> found.stream().flatMap(List::stream).toList());
         }
-        return latest.copy().completeOnTimeout(List.of(), TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        return LedgerChecks.within(TIMEOUT, latest::copy);
     }
 
     private CompletableFuture<List<String>> ifStuck(BookieId bookie) {

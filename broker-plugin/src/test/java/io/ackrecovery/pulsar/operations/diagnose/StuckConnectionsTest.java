@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.Set;
@@ -28,6 +29,24 @@ class StuckConnectionsTest {
         connecting.addAll(Set.of(STUCK, UNREACHABLE, SLOW));
 
         assertThat(connections.find().join()).containsExactly("stuck");
+    }
+
+    @Test
+    void otherStorageHasNoConnections() {
+        StuckConnections ofOtherStorage = StuckConnections.of(
+                () -> {
+                    throw new UnsupportedOperationException("BookKeeper client is not available");
+                },
+                Runnable::run);
+
+        assertThat(ofOtherStorage.find()).isCompletedWithValue(List.of());
+    }
+
+    @Test
+    void aSearchThatDoesNotEndIsNoAllClear() {
+        StuckConnections endless = new StuckConnections(() -> Set.of(STUCK), this::accepts, task -> {});
+
+        assertThatThrownBy(endless.find()::join).hasMessageContaining("no answer within");
     }
 
     private boolean accepts(BookieId bookie) {
