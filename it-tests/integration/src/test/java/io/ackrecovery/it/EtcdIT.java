@@ -56,13 +56,12 @@ class EtcdIT {
             Transaction open;
             try (RunningBroker broker = BrokerCluster.runOn(etcd.metadataUrl(), BrokerCluster::serveApi)) {
                 open = acknowledgeInBothTopics(broker.client());
-                assertThat(new ObjectMapper()
-                                .readTree(URI.create(broker.api() + "/api/v1/diagnosis/cluster")
-                                        .toURL()
-                                        .openStream())
-                                .get("incomplete")
-                                .toString())
-                        .contains("come back empty", "protection is off");
+                JsonNode diagnosis = new ObjectMapper()
+                        .readTree(URI.create(broker.api() + "/api/v1/diagnosis/cluster")
+                                .toURL()
+                                .openStream());
+                assertThat(diagnosis.get("checked").toString()).contains("come back empty", "protection is off");
+                assertThat(diagnosis.get("incomplete")).isEmpty();
                 long lost = broker.ledgersOfLog(DAMAGED).get(1);
                 broker.unload(DAMAGED);
                 broker.unload(HEALTHY);

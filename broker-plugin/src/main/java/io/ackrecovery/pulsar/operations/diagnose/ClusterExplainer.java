@@ -6,6 +6,7 @@ import io.ackrecovery.admin.diagnose.Diagnosis;
 import io.ackrecovery.admin.internal.ClusterDiagnosis;
 import io.ackrecovery.operations.advice.Advice;
 import io.ackrecovery.operations.advice.BookieAdvice;
+import io.ackrecovery.operations.bookies.EmptiedBookies;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -56,6 +57,14 @@ record ClusterExplainer(ClusterFacts seen, long now) {
         }
         if (!seen.hasSearched()) {
             lines.add("Not checked: whether bookies have come back empty. Run pulsar-admin ack-recovery diagnose.");
+        } else if (seen.emptied().equals(EmptiedBookies.PROTECTION_OFF)) {
+            lines.add("Not checked: whether bookies have come back empty: "
+                    + seen.emptied().notExamined() + ".");
+        }
+        int untried = seen.storage().mapToInt(StorageFacts::untriedCursors).sum();
+        if (untried > 0) {
+            lines.add("Not checked: " + count(untried, "cursor that stands", "cursors that stand")
+                    + " still, beyond the sample of each broker.");
         }
         lines.add("Not checked: slow consumers, scalable topics, topic policies, and ledgers beyond a sample."
                 + " audit reads the logs.");

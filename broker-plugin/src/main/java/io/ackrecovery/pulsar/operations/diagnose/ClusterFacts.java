@@ -105,7 +105,7 @@ record ClusterFacts(
         if (bookies.isEmpty()) {
             omitted.add("the bookies, which the metadata store does not list");
         }
-        if (emptied.notExamined() != null) {
+        if (emptied.hasFailed()) {
             omitted.add("whether bookies have come back empty: " + emptied.notExamined());
         }
         if (coordinators.isEmpty()) {

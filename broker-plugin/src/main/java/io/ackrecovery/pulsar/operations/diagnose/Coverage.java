@@ -40,6 +40,10 @@ record Coverage(Observations seen) {
                 .flatMap(each -> each.subscriptions().stream())
                 .collect(Collectors.groupingBy(Subscription::name, TreeMap::new, Collectors.toList()));
         byName.values().stream().limit(MAX_LISTED).map(Coverage::delivery).forEach(lines::add);
+        if (loaded.stream().anyMatch(TopicFacts::untriedCompacted)) {
+            lines.add("Not checked: the compacted ledgers after the first " + LocalFacts.MAX_CHECKED
+                    + " partitions of a broker. Name a partition.");
+        }
         seen.snapshotScan().notExamined().forEach(clause -> lines.add("Not checked: " + clause + "."));
         lines.add(
                 "Not checked: producers, delayed messages, entry filters, and single keys of Key_Shared subscriptions.");

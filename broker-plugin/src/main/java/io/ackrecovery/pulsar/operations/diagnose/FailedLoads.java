@@ -8,6 +8,7 @@ import io.ackrecovery.operations.bookies.CopyFacts;
 import io.ackrecovery.pulsar.operations.diagnose.LoadEvents.Checked;
 import io.ackrecovery.pulsar.operations.diagnose.LoadEvents.Failed;
 import io.ackrecovery.pulsar.operations.diagnose.StorageFacts.Symptom;
+import io.ackrecovery.supervisor.policy.Causes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -28,13 +29,17 @@ record FailedLoads(LoadEvents events) {
     }
 
     /** The failure of the topic's last load. Never fails. */
-    CompletableFuture<List<TopicDamage>> last(String topic, LedgerChecks checks, boolean asksLedgers) {
+    CompletableFuture<List<TopicDamage>> last(
+            String topic, LedgerChecks checks, boolean asksLedgers, Consumer<String> omitted) {
         Failed load = events.find(topic);
         if (load == null) {
             return completedFuture(List.of());
         }
         return (asksLedgers ? checks.obstacleToDeduplication(topic) : completedFuture(Optional.<CopyFacts>empty()))
-                .exceptionally(unknown -> Optional.empty())
+                .exceptionally(unknown -> {
+                    omitted.accept("the ledgers of deduplication, which could not be read");
+                    return Optional.empty();
+                })
                 .thenApply(ledger -> List.of(new TopicDamage(
                         TopicDamage.Kind.LOAD, load.error(), ledger.orElse(null), events.timeOf(load))));
     }
@@ -42,20 +47,12 @@ record FailedLoads(LoadEvents events) {
     /**
      * The latest failures that would happen again. No client may have retried since a repair, so each is checked.
      *
-     * @param omitted gets a clause if there is no symptom, but the limit has left out failures
+     * @param omitted gets a clause for a check that has failed, and if there is no symptom, but the limit has left out failures
      */
     CompletableFuture<List<Symptom>> lasting(LedgerChecks checks, Consumer<String> omitted) {
         List<Failed> open = events.latest(Integer.MAX_VALUE);
         int unchecked = Math.max(0, open.size() - MAX_CHECKED);
-        return Stages.forEach(
-                        open.subList(unchecked, open.size()),
-                        MAX_CHECKED,
-                        load -> symptom(
-                                load,
-                                obstacle(load.topic(), checks),
-                                () -> checks.broker()
-                                        .getBrokerService()
-                                        .isTopicNsOwnedByBrokerAsync(TopicName.get(load.topic()))))
+        return Stages.forEach(open.subList(unchecked, open.size()), MAX_CHECKED, load -> check(load, checks, omitted))
                 .thenApply(found -> {
                     List<Symptom> symptoms =
                             found.stream().flatMap(Optional::stream).toList();
@@ -65,6 +62,24 @@ record FailedLoads(LoadEvents events) {
                                 + open.get(unchecked - 1).topic());
                     }
                     return symptoms;
+                });
+    }
+
+    private CompletableFuture<Optional<Symptom>> check(Failed load, LedgerChecks checks, Consumer<String> omitted) {
+        Consumer<Throwable> omit =
+                failure -> omitted.accept("why the load of " + load.topic() + " has failed: " + Causes.text(failure));
+        return symptom(
+                        load,
+                        obstacle(load.topic(), checks).exceptionallyCompose(failure -> {
+                            omit.accept(failure);
+                            return failedFuture(failure);
+                        }),
+                        () -> checks.broker()
+                                .getBrokerService()
+                                .isTopicNsOwnedByBrokerAsync(TopicName.get(load.topic())))
+                .exceptionally(failure -> {
+                    omit.accept(failure);
+                    return Optional.empty();
                 });
     }
 
@@ -94,8 +109,7 @@ record FailedLoads(LoadEvents events) {
 
     private static CompletableFuture<Optional<CopyFacts>> obstacle(String topic, LedgerChecks checks) {
         return checks.obstacleToLoad(topic)
-                .thenCompose(found -> found.isPresent()
-                        ? completedFuture(found)
-                        : checks.obstacleToDeduplication(topic).exceptionally(unknown -> Optional.empty()));
+                .thenCompose(
+                        found -> found.isPresent() ? completedFuture(found) : checks.obstacleToDeduplication(topic));
     }
 }

@@ -38,7 +38,7 @@ record LocalFacts(
     private static final int MAX_SUBSCRIPTIONS = Investigation.MAX_PARTITIONS;
 
     /** The partitions of one answer whose ledgers are checked for {@link TopicDamage}. */
-    private static final int MAX_CHECKED = 16;
+    static final int MAX_CHECKED = 16;
 
     private record Log(String id, Name name) {}
 
@@ -79,13 +79,14 @@ record LocalFacts(
         int maxChecks = Math.max(1, LedgerChecks.MAX_RECOVERIES * max / MAX_SUBSCRIPTIONS);
         List<Log> listed = logs.stream().limit(max + 1L).toList();
         CompletableFuture<?> load = broker.getBrokerService().getTopics().get(name);
+        List<String> omitted = new CopyOnWriteArrayList<>();
         State unloaded = load == null || load.isDone() ? State.NOT_LOADED : State.LOADING;
         if (!(broker.getBrokerService().getTopicReference(name).orElse(null) instanceof PersistentTopic topic)) {
             return recoveries(listed, maxChecks, log -> Optional.empty())
                     .thenCombine(
-                            loads.last(name, checks(), isChecked),
+                            loads.last(name, checks(), isChecked, omitted::add),
                             (found, failed) -> new TopicFacts(
-                                    name, self, unloaded, found, List.of(), List.of(), List.of(), List.of(), failed,
+                                    name, self, unloaded, found, List.of(), List.of(), omitted, List.of(), failed,
                                     false));
         }
         LoadedTopic loaded = new LoadedTopic(topic);
@@ -93,7 +94,6 @@ record LocalFacts(
         boolean isFenced = Topics.isFenced(topic);
         List<PersistentSubscription> all = loaded.subscriptions(only);
         List<PersistentSubscription> subscriptions = all.stream().limit(max).toList();
-        List<String> omitted = new CopyOnWriteArrayList<>();
         if (all.size() > max) {
             omitted.add("the subscriptions after the first " + max + "; name one of them");
         }
@@ -114,12 +114,9 @@ record LocalFacts(
                 .thenApply(sent ->
                         Stream.concat(sent.stream(), acknowledged.stream()).toList());
         boolean canCheck = state == State.LOADED && !topic.isSystemTopic();
-        if (canCheck
+        boolean untriedCompacted = canCheck
                 && !isChecked
-                && new TopicChecks(checks(), topic).compactedLedger().isPresent()) {
-            omitted.add("the compacted ledgers after the first " + MAX_CHECKED
-                    + " partitions of a broker; name a partition");
-        }
+                && new TopicChecks(checks(), topic).compactedLedger().isPresent();
         CompletableFuture<List<TopicDamage>> damage = isChecked && canCheck
                 ? damage(new TopicChecks(checks(), topic), subscriptions, omitted)
                 : CompletableFuture.completedFuture(List.of());
@@ -130,7 +127,17 @@ record LocalFacts(
                 .thenCompose(found -> replicators.thenCompose(stuck -> holds.thenCompose(held -> delivery.thenCombine(
                         damage,
                         (delivered, damaged) -> new TopicFacts(
-                                name, self, state, found, held, delivered, omitted, stuck, damaged, isFenced)))));
+                                name,
+                                self,
+                                state,
+                                found,
+                                held,
+                                delivered,
+                                omitted,
+                                stuck,
+                                damaged,
+                                isFenced,
+                                untriedCompacted)))));
     }
 
     /** A schema is read only when a client connects, so it matters only if consumers are missing. */

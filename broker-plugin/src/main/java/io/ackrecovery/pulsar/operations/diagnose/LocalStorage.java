@@ -45,6 +45,11 @@ final class LocalStorage {
     private static final int MAX_SCANS = 3;
     private static final int MAX_LISTED = 32;
 
+    /** @param untried the number of cursors that stand still beyond the sample */
+    record Cursors(List<StuckCursor> stuck, int untried) {
+        static final Cursors NONE = new Cursors(List.of(), 0);
+    }
+
     private final LedgerChecks checks;
     private final FailedLoads loads;
     private final RecentSearch recent;
@@ -97,8 +102,7 @@ final class LocalStorage {
         CompletableFuture<List<Symptom>> skipped =
                 orOmitted(() -> skipped(topics), List.of(), "skipped snapshots", omitted);
         CompletableFuture<List<Symptom>> awaited = orOmitted(this::awaitedSnapshots, List.of(), "snapshots", omitted);
-        CompletableFuture<List<StuckCursor>> cursors =
-                orOmitted(() -> stuck(topics, omitted), List.of(), "cursors", omitted);
+        CompletableFuture<Cursors> cursors = orOmitted(() -> stuck(topics, omitted), Cursors.NONE, "cursors", omitted);
         CompletableFuture<LedgerSample.Result> sample =
                 orOmitted(new LedgerSample(checks)::take, LedgerSample.Result.NONE, "ledgers", omitted);
         return CompletableFuture.allOf(failed, skipped, awaited, cursors)
@@ -109,9 +113,10 @@ final class LocalStorage {
                                 skipped.getNow(List.of()),
                                 Stream.concat(sampled.unreadable().stream(), awaited.getNow(List.of()).stream())
                                         .toList(),
-                                cursors.getNow(List.of()),
+                                cursors.getNow(Cursors.NONE).stuck(),
                                 sampled.suspects(),
-                                List.copyOf(omitted)));
+                                List.copyOf(omitted),
+                                cursors.getNow(Cursors.NONE).untried()));
     }
 
     private <T> CompletableFuture<T> orOmitted(
@@ -186,7 +191,7 @@ final class LocalStorage {
     }
 
     /** The oldest positions come first, because cursors that are only throttled move on. */
-    private CompletableFuture<List<StuckCursor>> stuck(List<PersistentTopic> topics, Set<String> omitted) {
+    private CompletableFuture<Cursors> stuck(List<PersistentTopic> topics, Set<String> omitted) {
         List<WaitingCursor> waiting = topics.stream()
                 .map(LoadedTopic::new)
                 .filter(LoadedTopic::isRecovered)
@@ -198,12 +203,11 @@ final class LocalStorage {
         return completedFuture(waiting).thenComposeAsync(cursors -> read(cursors, omitted), later);
     }
 
-    CompletableFuture<List<StuckCursor>> read(List<WaitingCursor> waiting, Set<String> omitted) {
+    CompletableFuture<Cursors> read(List<WaitingCursor> waiting, Set<String> omitted) {
         List<WaitingCursor> still = waiting.stream()
                 .filter(WaitingCursor::standsStill)
                 .sorted(Comparator.comparing(WaitingCursor::readPosition))
                 .toList();
-        String broker = checks.broker().getBrokerId();
         EntryReads reads = new EntryReads(checks);
         return Stages.forEach(
                         still.stream().limit(EntryReads.MAX_READS).toList(),
@@ -219,11 +223,7 @@ final class LocalStorage {
                             .ifPresent(first -> omitted.add("whether " + first.name() + " can read on in "
                                     + first.topic() + "; diagnose that topic: "
                                     + first.entry().error()));
-                    if (certain.isEmpty() && still.size() > EntryReads.MAX_READS) {
-                        omitted.add((still.size() - EntryReads.MAX_READS) + " of " + still.size()
-                                + " cursors that stand still on broker " + broker);
-                    }
-                    return certain;
+                    return new Cursors(certain, still.size() - found.size());
                 });
     }
 

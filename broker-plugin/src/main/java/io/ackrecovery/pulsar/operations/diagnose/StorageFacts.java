@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param skippedSnapshots one for each namespace
  * @param suspects the bookies that a sample of ledgers has shown to be down, empty or faulty
  * @param omitted what a failure or a limit has left out, as clauses
+ * @param untriedCursors the cursors that stand still beyond the sample
  */
 record StorageFacts(
         List<Symptom> failedLoads,
@@ -18,7 +19,8 @@ record StorageFacts(
         List<Symptom> ledgers,
         List<StuckCursor> cursors,
         List<String> suspects,
-        List<String> omitted) {
+        List<String> omitted,
+        int untriedCursors) {
 
     /**
      * A topic with what is wrong.
@@ -38,7 +40,8 @@ record StorageFacts(
                 ledgers,
                 cursors,
                 suspects,
-                Stream.concat(omitted.stream(), more.stream()).toList());
+                Stream.concat(omitted.stream(), more.stream()).toList(),
+                untriedCursors);
     }
 
     Stream<CopyFacts> copies() {

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param omitted what a limit has left out, as clauses
  * @param replicators those whose next entry cannot be read
  * @param fenced whether Pulsar keeps the topic loaded although it has fenced it
+ * @param untriedCompacted whether it has a compacted ledger that is beyond the sample
  */
 record TopicFacts(
         String topic,
@@ -27,12 +28,27 @@ record TopicFacts(
         List<String> omitted,
         List<StorageFacts.StuckCursor> replicators,
         List<TopicDamage> damage,
-        boolean fenced) {
+        boolean fenced,
+        boolean untriedCompacted) {
 
     /** An answer without these lists is refused as one of another format. */
     TopicFacts {
         replicators = List.copyOf(replicators);
         damage = List.copyOf(damage);
+    }
+
+    TopicFacts(
+            String topic,
+            Owner owner,
+            State state,
+            List<RecoveryFacts> recoveries,
+            List<Hold> holds,
+            List<Subscription> subscriptions,
+            List<String> omitted,
+            List<StorageFacts.StuckCursor> replicators,
+            List<TopicDamage> damage,
+            boolean fenced) {
+        this(topic, owner, state, recoveries, holds, subscriptions, omitted, replicators, damage, fenced, false);
     }
 
     enum State {

@@ -105,7 +105,8 @@ record TopicFindings(Observations seen) {
                         .detail(UNEXPLAINED)
                 : withError(Cause.NOT_LOADED, "No broker has loaded the topic.", failed)
                         .detail("Not checked: " + uncheckedLoads() + "whether clients are waiting. They can time out if"
-                                + " the namespace's topic __change_events or its schema cannot be read.");
+                                + " the namespace's topic __change_events or its schema cannot be read.")
+                        .detail("Not checked: whether Pulsar can resolve its policies. Only a load shows that.");
     }
 
     private String uncheckedLoads() {

@@ -198,7 +198,7 @@ class ClusterExplainerTest {
     @Test
     void omissionsBeyondTheExamplesAreCounted() {
         StorageFacts storage = new StorageFacts(
-                        List.of(), List.of(), List.of(), List.of(), List.of(), List.of("a", "b"))
+                        List.of(), List.of(), List.of(), List.of(), List.of(), List.of("a", "b"), 0)
                 .without(List.of("c", "d", "e"));
         gathered.answers()
                 .put(
@@ -237,6 +237,30 @@ class ClusterExplainerTest {
     void anUnfinishedSearchForEmptiedBookiesIsNoAllClear() {
         assertThat(explain(EmptiedBookies.notExamined("slow")).incomplete())
                 .containsExactly("Not examined: whether bookies have come back empty: slow.");
+    }
+
+    @Test
+    void aStoreThatCannotShowEmptiedBookiesIsNamedButFailsNoScript() {
+        ClusterDiagnosis diagnosis = explain(EmptiedBookies.PROTECTION_OFF);
+
+        assertThat(diagnosis.checked())
+                .anyMatch(line -> line.startsWith("Not checked: ") && line.contains("protection is off"));
+        assertThat(diagnosis.incomplete()).isEmpty();
+    }
+
+    @Test
+    void cursorsBeyondTheSampleAreNamedButFailNoScript() {
+        BrokerFacts quiet = new BrokerFacts(List.of(), List.of(), 0, QUIET, List.of(), List.of());
+        StorageFacts storage = new StorageFacts(List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), 5);
+        gathered.answers().put("a:0", Json.tree(quiet.with(storage)));
+        gathered.answers().put("a:1", Json.tree(quiet.with(storage.without(List.of()))));
+        gathered.answers().put("a:2", Json.tree(quiet.with(storage)));
+        // As from release 1.7.0.
+        ((ObjectNode) gathered.answers().get("a:2").get("storage")).remove("untriedCursors");
+
+        assertThat(explain().checked())
+                .contains("Not checked: 10 cursors that stand still, beyond the sample of each broker.");
+        assertThat(explain().incomplete()).isEmpty();
     }
 
     @Test

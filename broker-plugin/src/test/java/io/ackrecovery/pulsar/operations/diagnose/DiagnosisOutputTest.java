@@ -192,7 +192,7 @@ class DiagnosisOutputTest {
     private Record failingInCluster(String error) {
         List<StorageFacts.Symptom> loads = List.of(new StorageFacts.Symptom(TOPIC, error, 1, null));
         return cluster(broker(List.of(), List.of(), null, null)
-                .with(new StorageFacts(loads, List.of(), List.of(), List.of(), List.of(), List.of())));
+                .with(new StorageFacts(loads, List.of(), List.of(), List.of(), List.of(), List.of(), 0)));
     }
 
     private static RecoveryFacts withoutPolicies(String error) {
@@ -394,9 +394,11 @@ class DiagnosisOutputTest {
                         List.of(recovery(LogKind.logOfCoordinator(0), RecoveryPhase.RECOVERING, null)), List.of()));
             case COORDINATOR_FULL -> cluster(broker(List.of(), List.of(new BrokerFacts.Full(0, 100, 100)), null, null));
             case SNAPSHOT_SKIPPED ->
-                cluster(quiet.with(new StorageFacts(List.of(), symptom, List.of(), List.of(), List.of(), List.of())));
+                cluster(quiet.with(
+                        new StorageFacts(List.of(), symptom, List.of(), List.of(), List.of(), List.of(), 0)));
             case LEDGERS_UNREADABLE ->
-                cluster(quiet.with(new StorageFacts(List.of(), List.of(), symptom, List.of(), List.of(), List.of())));
+                cluster(quiet.with(
+                        new StorageFacts(List.of(), List.of(), symptom, List.of(), List.of(), List.of(), 0)));
             case GUARDS_BYPASSED -> cluster(broker(List.of("late-ack"), List.of(), null, null));
             case CERTIFICATE_EXPIRED ->
                 cluster(

@@ -522,6 +522,26 @@ class ExplainerTest {
     }
 
     @Test
+    void aCompactedLedgerBeyondTheSampleIsNamedButFailsNoScript() {
+        cluster.put(new TopicFacts(
+                TOPIC,
+                OWNER,
+                TopicFacts.State.LOADED,
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                false,
+                true));
+
+        assertThat(cluster.diagnose().checked().toString())
+                .contains("Not checked: the compacted ledgers after the first 16");
+        assertThat(cluster.diagnose().incomplete()).isEmpty();
+    }
+
+    @Test
     void idlePartitionsBeyondTheLimitAreNamedButFailNoScript() {
         for (int index = 0; index < 16; index++) {
             cluster.put(TopicFacts.notLoaded(TOPIC + "-partition-" + index, OWNER));

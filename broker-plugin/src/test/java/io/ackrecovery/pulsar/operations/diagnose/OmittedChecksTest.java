@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.mock;
@@ -68,24 +69,40 @@ class OmittedChecksTest {
 
     @Test
     void aCursorWhoseReadFailsWithoutAnExplanation() {
-        assertThat(read(List.of(failing(false)))).isEmpty();
+        assertThat(read(List.of(failing(false))).stuck()).isEmpty();
         assertThat(omitted).containsExactly("whether s can read on in " + TOPIC + "; diagnose that topic: slow");
     }
 
     @Test
-    void standingCursorsBeyondTheLimitUnlessOneIsAFinding() {
+    void standingCursorsBeyondTheSampleAreOnlyCounted() {
         List<WaitingCursor> cursors = new ArrayList<>();
         IntStream.range(0, 32).forEach(index -> cursors.add(standing(Optional.empty())));
-        assertThat(read(cursors)).isEmpty();
-        assertThat(omitted).isEmpty();
+        assertThat(read(cursors)).isEqualTo(LocalStorage.Cursors.NONE);
 
         cursors.add(failing(true));
-        assertThat(read(cursors)).isEmpty();
-        assertThat(omitted).containsExactly("1 of 33 cursors that stand still on broker a:1");
+        assertThat(read(cursors)).isEqualTo(new LocalStorage.Cursors(List.of(), 1));
+        assertThat(omitted).isEmpty();
 
         cursors.set(0, failing(true));
-        assertThat(read(cursors)).hasSize(1);
+        assertThat(read(cursors).stuck()).hasSize(1);
         assertThat(omitted).isEmpty();
+    }
+
+    @Test
+    void aFailedCheckOfDeduplicationEndsNoFailedLoadAndHidesNoOther() {
+        when(checks.obstacleToLoad(any())).thenReturn(completedFuture(Optional.empty()));
+        when(checks.obstacleToDeduplication(TOPIC + 0)).thenReturn(failedFuture(new IOException("slow")));
+        when(checks.obstacleToDeduplication(TOPIC + 1))
+                .thenReturn(completedFuture(Optional.of(new CopyFacts(7, new TreeMap<>()))));
+        IntStream.range(0, 2).forEach(this::failLoad);
+
+        assertThat(loads.lasting(checks, omitted::add).join()).hasSize(1);
+        assertThat(omitted).singleElement().asString().contains("why the load of " + TOPIC + 0 + " has failed", "slow");
+        assertThat(events.latest(2)).hasSize(2);
+
+        omitted.clear();
+        assertThat(loads.last(TOPIC + 0, checks, true, omitted::add).join()).hasSize(1);
+        assertThat(omitted).containsExactly("the ledgers of deduplication, which could not be read");
     }
 
     @Test
@@ -121,9 +138,7 @@ class OmittedChecksTest {
         when(service.getTopicReference(any()))
                 .thenAnswer(call -> topics.get(call.<String>getArgument(0)).join());
         LocalFacts local = new LocalFacts(broker, node, mock(UnfinishedRecoveries.class), null, loads);
-        assertThat(local.topic(TOPIC, names, null).join())
-                .flatMap(TopicFacts::omitted)
-                .isEmpty();
+        assertThat(local.topic(TOPIC, names, null).join()).noneMatch(TopicFacts::untriedCompacted);
 
         ManagedCursor cursor = mock(ManagedCursor.class);
         when(cursor.getProperties()).thenReturn(Map.of(Compactor.COMPACTED_TOPIC_LEDGER_PROPERTY, 7L));
@@ -133,8 +148,10 @@ class OmittedChecksTest {
                 (PersistentTopic) topics.get(names.get(16)).join().orElseThrow();
         when(last.getSubscription(Compactor.COMPACTION_SUBSCRIPTION)).thenReturn(compactor);
         assertThat(local.topic(TOPIC, names, null).join())
-                .flatMap(TopicFacts::omitted)
-                .containsExactly("the compacted ledgers after the first 16 partitions of a broker; name a partition");
+                .allMatch(each -> each.omitted().isEmpty())
+                .filteredOn(TopicFacts::untriedCompacted)
+                .extracting(TopicFacts::topic)
+                .containsExactly(names.get(16));
     }
 
     private List<String> omittedBy(HangingReport report) {
@@ -145,7 +162,7 @@ class OmittedChecksTest {
         events.handleEvent(TOPIC + index, TopicEvent.LOAD, EventStage.FAILURE, new IOException("slow"));
     }
 
-    private List<StuckCursor> read(List<WaitingCursor> cursors) {
+    private LocalStorage.Cursors read(List<WaitingCursor> cursors) {
         omitted.clear();
         return new LocalStorage(checks, loads, () -> 0, Runnable::run)
                 .read(cursors, omitted)
