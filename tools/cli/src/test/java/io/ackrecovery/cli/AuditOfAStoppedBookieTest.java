@@ -28,7 +28,9 @@ class AuditOfAStoppedBookieTest {
             Ran ran = Ran.of("audit", "--metadata-url", "rocksdb:" + data.resolve("metadata"), "--bookie", "bookie-0");
 
             assertThat(ran.out())
-                    .contains("1 unknown", "Logs at risk without bookie-0: 1 (counts only transaction logs");
+                    .contains("1 unknown", "Logs at risk without bookie-0: 1 (counts only transaction logs")
+                    .contains("Restore access to the bookies")
+                    .doesNotContain("The cause is not known");
         }
     }
 }

@@ -402,7 +402,9 @@ final class AuditTable {
         if (log.kind() == Kind.topic && log.cause() != null && log.cause().is(LogRefused.class)) {
             return "see the causes above, and pass --broker-conf if the brokers set " + TopicEntries.SETTING;
         }
-        return log.cause() != null && log.cause().is(LogUnavailable.class)
+        return log.cause() != null
+                        && log.cause().is(LogUnavailable.class)
+                        && !OfflineAdvice.UNKNOWN_CAUSE.equals(log.cause().remedy())
                 ? "bookies or metadata are unreachable"
                 : "see the causes above";
     }

@@ -53,10 +53,14 @@ record CauseReport(
         LogPosition where = failure instanceof LogLoss loss ? loss.gap().first() : null;
         return new CauseReport(
                 Causes.nameOf(failure.getClass()),
-                Causes.text(failure) + ClientLimits.hint(failure),
+                OfflineAdvice.error(failure) + ClientLimits.hint(failure),
                 where == null ? null : (Long) where.ledgerId(),
                 where == null || failure instanceof LedgerLost ? null : (Long) where.entryId(),
                 OfflineAdvice.of(failure, log));
+    }
+
+    CauseReport withRemedy(String other) {
+        return new CauseReport(kind, message, ledger, entry, other, bookies, toRepair);
     }
 
     static CauseReport withoutKind(String message) {

@@ -6,11 +6,13 @@ import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import io.ackrecovery.log.bookkeeper.TopicSnapshot;
+import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.operations.advice.Advice;
 import io.ackrecovery.operations.advice.BookieAdvice;
 import io.ackrecovery.operations.advice.BookieAdvice.Disks;
 import io.ackrecovery.operations.advice.FailureAdvice;
+import io.ackrecovery.operations.advice.OfflineAdvice;
 import io.ackrecovery.operations.advice.Problem;
 import io.ackrecovery.operations.bookies.CopyChecks;
 import io.ackrecovery.operations.bookies.CopyFacts;
@@ -46,7 +48,7 @@ final class StorageExamination {
         Problem problem = Problem.of(failure);
         return Stages.call(() -> checks.explain(failure, stored, log.name()))
                 .thenCompose(found -> found.isEmpty()
-                        ? completedFuture(plain)
+                        ? withListing(log, failure, plain)
                         : toRepair(problem, found)
                                 .thenApply(bookies -> new CauseReport(
                                         plain.kind(),
@@ -54,7 +56,7 @@ final class StorageExamination {
                                         found.get().ledger(),
                                         plain.entry(),
                                         Disks.of(found.get()).callForRepair(problem)
-                                                ? remedy(log, problem, found.get(), bookies)
+                                                ? remedy(log.kind(), failure, found.get(), bookies)
                                                 : plain.remedy(),
                                         found.get().answers(),
                                         bookies)))
@@ -62,10 +64,21 @@ final class StorageExamination {
                 .exceptionally(unknown -> plain);
     }
 
-    private static String remedy(FoundLog log, Problem problem, CopyFacts copies, List<String> toRepair) {
+    /** For a failure whose bookies are not known. */
+    private CompletableFuture<CauseReport> withListing(FoundLog log, Throwable failure, CauseReport plain) {
+        return OfflineAdvice.isUnexplained(failure)
+                ? checks.down()
+                        .thenApply(down -> plain.withRemedy(OfflineAdvice.of(failure, log.kind(), !down.isEmpty())))
+                : completedFuture(plain);
+    }
+
+    static String remedy(LogKind kind, Throwable failure, CopyFacts copies, List<String> toRepair) {
+        if (OfflineAdvice.isUnexplained(failure) && toRepair.isEmpty() && !copies.any(Reply.NONE)) {
+            return OfflineAdvice.UNKNOWN_CAUSE;
+        }
         return FailureAdvice.of(
-                        problem,
-                        Advice.Log.unnamed(log.kind()),
+                        Problem.of(failure),
+                        Advice.Log.unnamed(kind),
                         new FailureAdvice.Known(false, false, copies.ledger(), Disks.of(copies), CleanUp.UNKNOWN))
                 .steps()
                 .stream()

@@ -238,7 +238,7 @@ record Inspection(ClusterAddress address, TopicEntries topicEntries, LogSelectio
             return Causes.text(partial.cause());
         }
         if (outcome instanceof Outcome.Stopped stopped) {
-            return Causes.text(stopped.cause()) + ClientLimits.hint(stopped.cause());
+            return OfflineAdvice.error(stopped.cause()) + ClientLimits.hint(stopped.cause());
         }
         return outcome instanceof Outcome.Refused refused ? refused.reason() : "the replay did not end in time";
     }

@@ -24,7 +24,7 @@ record Loss(String kind, String first, String resumeAt, long entries, String mes
                 loss.gap().first().toString(),
                 loss.gap().resumeAt().toString(),
                 loss.gap().entries(),
-                Causes.text(loss),
+                OfflineAdvice.error(loss),
                 OfflineAdvice.of(loss, kind),
                 loss instanceof MalformedEntry malformed
                         ? HexFormat.of().formatHex(malformed.entry().payload())

@@ -4,16 +4,38 @@ import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.log.internal.offload.TieredStorage;
+import io.ackrecovery.supervisor.policy.Causes;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.bookkeeper.client.BKException;
 
 /** Advice in reports that are made without a broker. */
 public final class OfflineAdvice {
+
+    /** Takes the place of the step for bookies if nothing shows a fault of one. */
+    public static final String UNKNOWN_CAUSE = "The cause is not known: no bookie was found down or silent."
+            + " The error ends with its innermost message. Correct what that names, then retry.";
+
+    private static final Set<Integer> OF_SILENT_BOOKIE =
+            Set.of(BKException.Code.BookieHandleNotAvailableException, BKException.Code.TimeoutException);
+
+    private static final int MAX_CAUSES = 20;
 
     private OfflineAdvice() {}
 
     /** The advice for a failure as one text, without commands. */
     public static String of(Throwable cause, LogKind kind) {
+        return of(cause, kind, false);
+    }
+
+    /** @param isBookieDown whether the bookies have shown that one is down or does not answer */
+    public static String of(Throwable cause, LogKind kind, boolean isBookieDown) {
+        if (!isBookieDown && isUnexplained(cause)) {
+            return UNKNOWN_CAUSE;
+        }
         Problem problem = Problem.of(cause);
         Optional<String> tiered = TieredStorage.of(cause);
         if (tiered.isPresent()) {
@@ -26,6 +48,21 @@ public final class OfflineAdvice {
                 : null;
         return FailureAdvice.of(problem, Advice.Log.unnamed(kind), FailureAdvice.Known.offline(problem, ledger))
                 .text();
+    }
+
+    /** Whether data is unavailable, and the failure shows neither tiered storage nor a bookie that does not answer. */
+    public static boolean isUnexplained(Throwable failure) {
+        return Problem.of(failure) == Problem.UNAVAILABLE
+                && TieredStorage.of(failure).isEmpty()
+                && Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                        .limit(MAX_CAUSES)
+                        .noneMatch(cause ->
+                                cause instanceof BKException read && OF_SILENT_BOOKIE.contains(read.getCode()));
+    }
+
+    /** The text of a failure, with the innermost message if {@link #UNKNOWN_CAUSE} can refer to that. */
+    public static String error(Throwable failure) {
+        return isUnexplained(failure) ? Causes.textWithInnermost(failure) : Causes.text(failure);
     }
 
     /** The steps of such a text, which reports store as one field. A step ends with a retry, or precedes "Otherwise". */
