@@ -44,17 +44,25 @@ public final class ClientLimits {
      * Fails each read that gets no answer in time. ZooKeeper's client drops its connection at an answer that is too
      * large, and Pulsar repeats the request forever without reporting it. The requests behind it starve too.
      */
-    static MetadataStoreExtended withTimeout(MetadataStoreExtended zooKeeper, Duration connectTimeout) {
-        Duration timeout = connectTimeout.compareTo(MIN_TIMEOUT) > 0 ? connectTimeout : MIN_TIMEOUT;
+    static MetadataStoreExtended withTimeout(MetadataStoreExtended zooKeeper, Duration timeout) {
         return (MetadataStoreExtended) Proxy.newProxyInstance(
                 ClientLimits.class.getClassLoader(),
                 new Class<?>[] {MetadataStoreExtended.class},
                 (proxy, method, arguments) -> {
                     Object result = invoke(zooKeeper, method, arguments);
                     return READS.contains(method.getName()) && result instanceof CompletableFuture<?> answer
-                            ? Stages.withTimeout(timeout, answer, () -> unanswered(arguments[0], timeout))
+                            ? withTimeout(answer, timeout, "Path: " + arguments[0])
                             : result;
                 });
+    }
+
+    /** The same for any reads from ZooKeeper. The subject ends the error. */
+    static <T> CompletableFuture<T> withTimeout(CompletableFuture<T> reads, Duration timeout, String subject) {
+        return Stages.withTimeout(timeout, reads, () -> unanswered(subject, timeout));
+    }
+
+    static Duration zooKeeperTimeout(Duration connectTimeout) {
+        return connectTimeout.compareTo(MIN_TIMEOUT) > 0 ? connectTimeout : MIN_TIMEOUT;
     }
 
     private static @Nullable Object invoke(MetadataStoreExtended store, Method method, Object @Nullable [] arguments)
@@ -66,11 +74,11 @@ public final class ClientLimits {
         }
     }
 
-    /** The path comes last, because reports cut a long message. */
-    private static MetadataStoreException unanswered(Object path, Duration timeout) {
+    /** The subject comes last, because reports cut a long message. */
+    private static MetadataStoreException unanswered(String subject, Duration timeout) {
         return new MetadataStoreException("no answer from ZooKeeper within " + timeout.toSeconds()
                 + " s. If it runs, an answer exceeds this command's limit: raise it with ACK_RECOVERY_JAVA_OPTS=-D"
-                + MAX_BUFFER + "=BYTES. Path: " + path);
+                + MAX_BUFFER + "=BYTES. " + subject);
     }
 
     /** The class that the settings name, but that this process lacks. */

@@ -13,6 +13,7 @@ import io.ackrecovery.log.internal.PulsarClasses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -189,22 +190,32 @@ final class ClusterConnection {
         opened.push(store);
         return migrationTarget(store)
                 .orTimeout(address.connectTimeout().toMillis(), TimeUnit.MILLISECONDS)
-                .thenAccept(target -> bookKeeperStore =
-                        target.isEmpty() ? Optional.of(ReadOnlyMetadata.of(store)) : Optional.empty());
+                .thenAccept(target -> bookKeeperStore = target.isEmpty()
+                        ? Optional.of(ReadOnlyMetadata.of(ClientLimits.withTimeout(store, zooKeeperTimeout())))
+                        : Optional.empty());
     }
 
     private CompletableFuture<ReadOnlyCluster> requireLedgers(ReadOnlyCluster cluster) {
         // The cluster closes all that was opened before it.
         opened.clear();
         opened.push(cluster);
-        return cluster.lacksAllLedgers()
-                .orTimeout(address.connectTimeout().toMillis(), TimeUnit.MILLISECONDS)
-                .thenApply(lacksAll -> {
-                    if (lacksAll) {
-                        throw withoutLedgers();
-                    }
-                    return cluster;
-                });
+        return inTime(cluster.lacksAllLedgers()).thenApply(lacksAll -> {
+            if (lacksAll) {
+                throw withoutLedgers();
+            }
+            return cluster;
+        });
+    }
+
+    private CompletableFuture<Boolean> inTime(CompletableFuture<Boolean> search) {
+        return address.isZooKeeper() || bookKeeperStore.isPresent()
+                ? ClientLimits.withTimeout(
+                        search, zooKeeperTimeout(), "Paths: below " + LogDirectory.ROOT + " or /ledgers")
+                : search.orTimeout(address.connectTimeout().toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private Duration zooKeeperTimeout() {
+        return ClientLimits.zooKeeperTimeout(address.connectTimeout());
     }
 
     private CompletionException withoutLedgers() {
@@ -219,7 +230,7 @@ final class ClusterConnection {
 
     private ReadOnlyCluster open(MetadataStoreExtended connected) {
         MetadataStoreExtended store = ReadOnlyMetadata.of(
-                address.isZooKeeper() ? ClientLimits.withTimeout(connected, address.connectTimeout()) : connected);
+                address.isZooKeeper() ? ClientLimits.withTimeout(connected, zooKeeperTimeout()) : connected);
         try {
             ClientConfiguration conf = configuration(store);
             BookKeeper client = new BookKeeper(conf);
