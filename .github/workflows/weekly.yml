@@ -18,6 +18,7 @@ jobs:
           - weekly install build applications across-lines mutations
           - weekly install build drills replacement
           - weekly install build volumes damaged-upgrade
+          - weekly install build two-stores chart-uri
     runs-on: ubuntu-24.04
     # The scripts install what they need from Debian's packages.
     container:
