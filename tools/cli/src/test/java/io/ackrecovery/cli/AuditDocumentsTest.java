@@ -185,7 +185,11 @@ class AuditDocumentsTest {
     @Test
     void namesCannotControlTheTerminal() throws IOException {
         log.put("subscription", "line1\nline2\u001b[31mred");
-        ((ObjectNode) log.get("cause")).put("message", "\u009b2J").put("remedy", "\u202e\r");
+        ((ObjectNode) log.get("cause"))
+                .put("message", "\u009b2J")
+                .put("remedy", "\u202e\r")
+                .putArray("steps")
+                .add("\u202e\r");
 
         assertThat(merge(document.toString()).out())
                 .contains("line1\\u000aline2\\u001b[31mred")

@@ -169,7 +169,7 @@ final class AuditTable {
                             : "of ledger " + log.cause().ledger() + ": "
                                     + String.join(", ", log.cause().bookies()));
             if (log.advice().isEmpty()) {
-                explain(log, "remedy:", log.cause().remedy());
+                explain(log, "remedy:", log.cause().steps());
             }
         }
         log.gaps().forEach(gap -> detail("gap:", describe(gap)));
@@ -178,7 +178,7 @@ final class AuditTable {
         }
         if (!log.goneLedgers().isEmpty()) {
             detail("missing:", (log.goneLedgers().size() == 1 ? "ledger " : "ledgers ") + list(log.goneLedgers()));
-            explain(log, "note:", log.goneNote());
+            explain(log, "note:", Stream.ofNullable(log.goneNote()).toList());
         }
         if (log.snapshot() != null) {
             detail(
@@ -188,7 +188,7 @@ final class AuditTable {
                             : "in a damaged snapshot topic, see below");
         }
         if (log.isWorseOnStock()) {
-            explain(log, "stock:", String.join(" ", log.onStock()));
+            explain(log, "stock:", List.of(String.join(" ", log.onStock())));
         }
         if (isAtRisk(log)) {
             detail("at risk:", "ledgers " + list(log.dependentLedgers()) + " would lose entries without these bookies");
@@ -212,11 +212,11 @@ final class AuditTable {
     }
 
     /** Prints an explanation once. Later logs refer to the first that had it. */
-    private void explain(LogReport log, String what, String explanation) {
-        if (explanation != null) {
-            String first = explained.putIfAbsent(explanation, log.title());
+    private void explain(LogReport log, String what, List<String> steps) {
+        if (!steps.isEmpty()) {
+            String first = explained.putIfAbsent(OfflineAdvice.text(steps), log.title());
             if (first == null) {
-                OfflineAdvice.steps(explanation).forEach(step -> detail(what, step));
+                steps.forEach(step -> detail(what, step));
             } else {
                 detail(what, "as for " + first);
             }
@@ -404,7 +404,7 @@ final class AuditTable {
         }
         return log.cause() != null
                         && log.cause().is(LogUnavailable.class)
-                        && !OfflineAdvice.UNKNOWN_CAUSE.equals(log.cause().remedy())
+                        && !log.cause().steps().contains(OfflineAdvice.UNKNOWN_CAUSE)
                 ? "bookies or metadata are unreachable"
                 : "see the causes above";
     }

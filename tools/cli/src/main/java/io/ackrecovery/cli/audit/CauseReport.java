@@ -10,6 +10,7 @@ import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.MalformedEntry;
 import io.ackrecovery.operations.advice.OfflineAdvice;
 import io.ackrecovery.operations.advice.Problem;
+import io.ackrecovery.operations.bookies.CopyFacts;
 import io.ackrecovery.operations.survey.ClientLimits;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.List;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
  * @param remedy null if no exception is known
  * @param bookies the bookies of that ledger, each with its answer
  * @param toRepair the bookies to name to a repair; empty unless lost disks can be the cause
+ * @param steps the remedy, step by step
  */
 record CauseReport(
         String kind,
@@ -33,16 +35,18 @@ record CauseReport(
         Long entry,
         String remedy,
         List<String> bookies,
-        List<String> toRepair) {
+        List<String> toRepair,
+        List<String> steps) {
 
-    /** Documents of earlier versions have neither list. */
+    /** Documents of earlier versions have none of the lists. */
     CauseReport {
         bookies = bookies == null ? List.of() : List.copyOf(bookies);
         toRepair = toRepair == null ? List.of() : List.copyOf(toRepair);
+        steps = steps == null ? Stream.ofNullable(remedy).toList() : List.copyOf(steps);
     }
 
     CauseReport(String kind, String message, Long ledger, Long entry, String remedy) {
-        this(kind, message, ledger, entry, remedy, List.of(), List.of());
+        this(kind, message, ledger, entry, remedy, List.of(), List.of(), null);
     }
 
     /** @param failure null for none */
@@ -52,15 +56,20 @@ record CauseReport(
         }
         LogPosition where = failure instanceof LogLoss loss ? loss.gap().first() : null;
         return new CauseReport(
-                Causes.nameOf(failure.getClass()),
-                OfflineAdvice.error(failure) + ClientLimits.hint(failure),
-                where == null ? null : (Long) where.ledgerId(),
-                where == null || failure instanceof LedgerLost ? null : (Long) where.entryId(),
-                OfflineAdvice.of(failure, log));
+                        Causes.nameOf(failure.getClass()),
+                        OfflineAdvice.error(failure) + ClientLimits.hint(failure),
+                        where == null ? null : (Long) where.ledgerId(),
+                        where == null || failure instanceof LedgerLost ? null : (Long) where.entryId(),
+                        null)
+                .withSteps(OfflineAdvice.steps(failure, log));
     }
 
-    CauseReport withRemedy(String other) {
-        return new CauseReport(kind, message, ledger, entry, other, bookies, toRepair);
+    CauseReport withSteps(List<String> other) {
+        return new CauseReport(kind, message, ledger, entry, OfflineAdvice.text(other), bookies, toRepair, other);
+    }
+
+    CauseReport withCopies(CopyFacts copies, List<String> suspects) {
+        return new CauseReport(kind, message, copies.ledger(), entry, remedy, copies.answers(), suspects, steps);
     }
 
     static CauseReport withoutKind(String message) {

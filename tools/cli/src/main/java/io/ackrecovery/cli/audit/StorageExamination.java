@@ -25,7 +25,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -50,16 +49,11 @@ final class StorageExamination {
                 .thenCompose(found -> found.isEmpty()
                         ? withListing(log, failure, plain)
                         : toRepair(problem, found)
-                                .thenApply(bookies -> new CauseReport(
-                                        plain.kind(),
-                                        plain.message(),
-                                        found.get().ledger(),
-                                        plain.entry(),
-                                        Disks.of(found.get()).callForRepair(problem)
-                                                ? remedy(log.kind(), failure, found.get(), bookies)
-                                                : plain.remedy(),
-                                        found.get().answers(),
-                                        bookies)))
+                                .thenApply(bookies -> plain.withCopies(found.get(), bookies)
+                                        .withSteps(
+                                                Disks.of(found.get()).callForRepair(problem)
+                                                        ? steps(log.kind(), failure, found.get(), bookies)
+                                                        : plain.steps())))
                 .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .exceptionally(unknown -> plain);
     }
@@ -68,24 +62,27 @@ final class StorageExamination {
     private CompletableFuture<CauseReport> withListing(FoundLog log, Throwable failure, CauseReport plain) {
         return OfflineAdvice.isUnexplained(failure)
                 ? checks.down()
-                        .thenApply(down -> plain.withRemedy(OfflineAdvice.of(failure, log.kind(), !down.isEmpty())))
+                        .thenApply(down -> plain.withSteps(OfflineAdvice.steps(failure, log.kind(), !down.isEmpty())))
                 : completedFuture(plain);
     }
 
-    static String remedy(LogKind kind, Throwable failure, CopyFacts copies, List<String> toRepair) {
-        if (OfflineAdvice.isUnexplained(failure) && toRepair.isEmpty() && !copies.any(Reply.NONE)) {
-            return OfflineAdvice.UNKNOWN_CAUSE;
+    static List<String> steps(LogKind kind, Throwable failure, CopyFacts copies, List<String> toRepair) {
+        Problem problem = Problem.of(failure);
+        FailureAdvice.Known known =
+                new FailureAdvice.Known(false, false, copies.ledger(), Disks.of(copies), CleanUp.UNKNOWN);
+        boolean showsFault = copies.any(Reply.DISCONNECTED, Reply.NONE, Reply.NO_LEDGER, Reply.READ_ERROR);
+        String first = OfflineAdvice.isUnexplained(failure) && !showsFault
+                ? OfflineAdvice.UNKNOWN_CAUSE
+                : FailureAdvice.of(problem, Advice.Log.unnamed(kind), known)
+                        .steps()
+                        .get(0)
+                        .text();
+        if (toRepair.isEmpty()) {
+            return List.of(first);
         }
-        return FailureAdvice.of(
-                        Problem.of(failure),
-                        Advice.Log.unnamed(kind),
-                        new FailureAdvice.Known(false, false, copies.ledger(), Disks.of(copies), CleanUp.UNKNOWN))
-                .steps()
-                .stream()
-                .filter(step -> !toRepair.isEmpty() || !step.equals(BookieAdvice.REPAIR))
-                .map(step -> step.equals(BookieAdvice.REPAIR) ? BookieAdvice.toRepair(toRepair) : step)
-                .map(Advice.Step::text)
-                .collect(Collectors.joining(" "));
+        List<String> both = List.of(first, BookieAdvice.toRepair(toRepair).text());
+        // For a loss, the report shows the restore and the repair as one paragraph.
+        return problem == Problem.LOST ? List.of(OfflineAdvice.text(both)) : both;
     }
 
     /** Empty unless lost disks have damaged the snapshot. */

@@ -1,5 +1,6 @@
 package io.ackrecovery.cli.demo;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.ackrecovery.log.MalformedEntry;
 import io.ackrecovery.supervisor.status.Gap;
 import java.util.HexFormat;
@@ -16,6 +17,7 @@ import java.util.List;
  * @param cause failure that ended the recovery; null for none
  * @param entryBytes first {@value #MAX_BYTES} bytes of a corrupt entry in hex; null for other causes
  * @param next what an operator can do; null if no action is needed or the failure is unknown
+ * @param steps the same, step by step
  * @param complaint difference from the expected outcome; empty for none
  */
 record LogResult(
@@ -32,6 +34,7 @@ record LogResult(
         String cause,
         String entryBytes,
         String next,
+        @JsonIgnore List<String> steps,
         String complaint) {
 
     static final int MAX_BYTES = 1_024;
@@ -56,6 +59,7 @@ record LogResult(
                 outcome.why(),
                 entryBytes(outcome.cause()),
                 outcome.remedy(),
+                outcome.steps(),
                 expectation.complaint(log, outcome));
     }
 

@@ -42,10 +42,14 @@ record OutcomeSummary(String verdict, Throwable cause, String why, List<Gap> gap
 
     /** What an operator can do; null if no action is needed. */
     String remedy() {
+        return steps().isEmpty() ? null : OfflineAdvice.text(steps());
+    }
+
+    List<String> steps() {
         if (cause != null) {
-            return OfflineAdvice.of(cause, LogKind.PENDING_ACKS);
+            return OfflineAdvice.steps(cause, LogKind.PENDING_ACKS);
         }
-        return gaps.isEmpty() ? null : Advice.AFTER_A_GAP;
+        return gaps.isEmpty() ? List.of() : List.of(Advice.AFTER_A_GAP);
     }
 
     private static OutcomeSummary withoutCause(String verdict, String why) {

@@ -1,7 +1,6 @@
 package io.ackrecovery.cli.demo;
 
 import io.ackrecovery.cli.Colors;
-import io.ackrecovery.operations.advice.OfflineAdvice;
 import io.ackrecovery.store.internal.Plural;
 import io.ackrecovery.supervisor.status.Gap;
 import java.io.PrintWriter;
@@ -72,9 +71,7 @@ final class SummaryTable {
         if (log.entryBytes() != null) {
             detail("bytes:", readable(HexFormat.of().parseHex(log.entryBytes())));
         }
-        if (log.next() != null) {
-            printSteps(OfflineAdvice.steps(log.next()));
-        }
+        printSteps(log.steps());
         if (!log.asWanted()) {
             detail("ERROR:", log.complaint(), paint::bad);
         }

@@ -5,7 +5,6 @@ import io.ackrecovery.cli.ExitCode;
 import io.ackrecovery.cli.TerminalText;
 import io.ackrecovery.cli.hanging.HangingTable;
 import io.ackrecovery.operations.advice.Advice;
-import io.ackrecovery.operations.advice.OfflineAdvice;
 import io.ackrecovery.store.internal.Plural;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -148,9 +147,7 @@ final class InspectTable {
         if (loss.bytes() != null) {
             out.printf("    bytes:  %s%n", loss.bytes());
         }
-        if (loss.remedy() != null) {
-            OfflineAdvice.steps(loss.remedy()).forEach(step -> out.printf("    remedy: %s%n", step));
-        }
+        loss.steps().forEach(step -> out.printf("    remedy: %s%n", step));
     }
 
     /** Prints a hex dump of the entry and its records. */

@@ -6,6 +6,7 @@ import io.ackrecovery.log.MalformedEntry;
 import io.ackrecovery.operations.advice.OfflineAdvice;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.HexFormat;
+import java.util.List;
 
 /**
  * A part of the log that cannot be replayed.
@@ -15,8 +16,17 @@ import java.util.HexFormat;
  * @param resumeAt position at which the log continues
  * @param entries number of missing entries; -1 if unknown
  * @param bytes payload in hex of an entry that cannot be decoded; otherwise null
+ * @param steps the remedy, step by step
  */
-record Loss(String kind, String first, String resumeAt, long entries, String message, String remedy, String bytes) {
+record Loss(
+        String kind,
+        String first,
+        String resumeAt,
+        long entries,
+        String message,
+        String remedy,
+        String bytes,
+        List<String> steps) {
 
     static Loss of(LogException loss, LogKind kind) {
         return new Loss(
@@ -28,6 +38,7 @@ record Loss(String kind, String first, String resumeAt, long entries, String mes
                 OfflineAdvice.of(loss, kind),
                 loss instanceof MalformedEntry malformed
                         ? HexFormat.of().formatHex(malformed.entry().payload())
-                        : null);
+                        : null,
+                OfflineAdvice.steps(loss, kind));
     }
 }

@@ -161,7 +161,8 @@ class AuditOutputTest {
                 null,
                 null,
                 List.of(),
-                List.of(toRepair));
+                List.of(toRepair),
+                List.of());
     }
 
     private static LogReport log(

@@ -40,20 +40,28 @@ class CauseReportTest {
 
     @Test
     void theListingCanShowABookieThatIsDown() {
-        assertThat(OfflineAdvice.of(UNEXPLAINED, KIND, true)).startsWith(RESTORE);
+        assertThat(OfflineAdvice.steps(UNEXPLAINED, KIND, true).get(0)).startsWith(RESTORE);
     }
 
     @Test
     void theAnswersOfTheBookiesDecide() {
         assertThat(remedy(Reply.INTACT)).isEqualTo(OfflineAdvice.UNKNOWN_CAUSE);
+        assertThat(remedy(Reply.NO_ENTRY)).startsWith(OfflineAdvice.UNKNOWN_CAUSE);
         assertThat(remedy(Reply.NONE)).startsWith(RESTORE);
         assertThat(remedy(Reply.DISCONNECTED)).startsWith(RESTORE).contains("preview the repair");
         assertThat(remedy(Reply.READ_ERROR)).startsWith("A running bookie cannot read its copy");
     }
 
+    @Test
+    void theRemedyOfAnEarlierVersionIsOneStep() {
+        assertThat(new CauseReport("LedgerLost", "gone", 5L, null, "restore it").steps())
+                .containsExactly("restore it");
+        assertThat(CauseReport.withoutKind("timeout").steps()).isEmpty();
+    }
+
     private static String remedy(Reply reply) {
         CopyFacts copies = new CopyFacts(7, new TreeMap<>(Map.of("bk1:3181", reply)));
         List<String> toRepair = copies.suspects();
-        return StorageExamination.remedy(KIND, UNEXPLAINED, copies, toRepair);
+        return OfflineAdvice.text(StorageExamination.steps(KIND, UNEXPLAINED, copies, toRepair));
     }
 }

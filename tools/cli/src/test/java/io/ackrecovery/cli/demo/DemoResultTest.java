@@ -117,6 +117,7 @@ class DemoResultTest {
                 null,
                 null,
                 null,
+                List.of(),
                 complaint);
     }
 
@@ -135,6 +136,7 @@ class DemoResultTest {
                 null,
                 null,
                 "expect redelivery of the messages that the gap acknowledged",
+                List.of("expect redelivery of the messages that the gap acknowledged"),
                 "");
     }
 

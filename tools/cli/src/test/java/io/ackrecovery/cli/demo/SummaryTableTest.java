@@ -26,7 +26,7 @@ class SummaryTableTest {
 
     @Test
     void eachStepBeginsALine() {
-        String remedy = OfflineAdvice.of(
+        List<String> remedy = OfflineAdvice.steps(
                 new LedgerLost("lost", new LogGap(new LogPosition(11, 0), new LogPosition(12, 0), 4), null),
                 LogKind.PENDING_ACKS);
 
@@ -36,7 +36,14 @@ class SummaryTableTest {
                         first -> assertThat(first)
                                 .startsWith("          remedy: - If you can restore ledger 11, do that and retry"),
                         second -> assertThat(second).startsWith("                  - Otherwise skip the data"));
-        assertThat(remedy).containsPattern("^If [^.]*\\. Otherwise ");
+        assertThat(OfflineAdvice.text(remedy)).containsPattern("^If [^.]*\\. Otherwise ");
+    }
+
+    @Test
+    void theWordsOfAStepDoNotDivideIt() {
+        assertThat(lines(Colors.NONE, corrupt("00", List.of("Fix it and retry. Otherwise wait.", "Call for help."))))
+                .containsSequence(
+                        "          remedy: - Fix it and retry. Otherwise wait.", "                  - Call for help.");
     }
 
     @Test
@@ -109,10 +116,10 @@ class SummaryTableTest {
     }
 
     private static LogResult corrupt(String bytes) {
-        return corrupt(bytes, null);
+        return corrupt(bytes, List.of());
     }
 
-    private static LogResult corrupt(String bytes, String remedy) {
+    private static LogResult corrupt(String bytes, List<String> remedy) {
         return new LogResult(
                 "log-0002",
                 LogNames.of(2),
@@ -126,6 +133,7 @@ class SummaryTableTest {
                 List.of(),
                 "MalformedEntry: entry 8:498 of log " + LogNames.of(2) + ": the end of a group",
                 bytes,
+                OfflineAdvice.text(remedy),
                 remedy,
                 "");
     }

@@ -28,26 +28,39 @@ public final class OfflineAdvice {
 
     /** The advice for a failure as one text, without commands. */
     public static String of(Throwable cause, LogKind kind) {
-        return of(cause, kind, false);
+        return text(steps(cause, kind));
+    }
+
+    public static String text(List<String> steps) {
+        return String.join(" ", steps);
+    }
+
+    /** The text of each step. */
+    public static List<String> steps(Throwable cause, LogKind kind) {
+        return steps(cause, kind, false);
     }
 
     /** @param isBookieDown whether the bookies have shown that one is down or does not answer */
-    public static String of(Throwable cause, LogKind kind, boolean isBookieDown) {
+    public static List<String> steps(Throwable cause, LogKind kind, boolean isBookieDown) {
         if (!isBookieDown && isUnexplained(cause)) {
-            return UNKNOWN_CAUSE;
+            return List.of(UNKNOWN_CAUSE);
         }
         Problem problem = Problem.of(cause);
         Optional<String> tiered = TieredStorage.of(cause);
         if (tiered.isPresent()) {
-            return problem == Problem.REFUSED
-                    ? TieredStorageAdvice.WITHOUT_BROKER
-                    : new TieredStorageAdvice(tiered.get()).toRestore().text();
+            return List.of(
+                    problem == Problem.REFUSED
+                            ? TieredStorageAdvice.WITHOUT_BROKER
+                            : new TieredStorageAdvice(tiered.get()).toRestore().text());
         }
         Long ledger = cause instanceof LogLoss loss && loss.gap() != null
                 ? (Long) loss.gap().first().ledgerId()
                 : null;
         return FailureAdvice.of(problem, Advice.Log.unnamed(kind), FailureAdvice.Known.offline(problem, ledger))
-                .text();
+                .steps()
+                .stream()
+                .map(Advice.Step::text)
+                .toList();
     }
 
     /** Whether data is unavailable, and the failure shows neither tiered storage nor a bookie that does not answer. */
@@ -63,11 +76,6 @@ public final class OfflineAdvice {
     /** The text of a failure, with the innermost message if {@link #UNKNOWN_CAUSE} can refer to that. */
     public static String error(Throwable failure) {
         return isUnexplained(failure) ? Causes.textWithInnermost(failure) : Causes.text(failure);
-    }
-
-    /** The steps of such a text, which reports store as one field. A step ends with a retry, or precedes "Otherwise". */
-    public static List<String> steps(String text) {
-        return List.of(text.split("(?<=retry\\.) |(?<=\\.) (?=Otherwise )"));
     }
 
     /** Deletes a log that nothing uses; empty if Pulsar's tools cannot address it, because it is in no namespace. */
