@@ -4,6 +4,7 @@ import static io.ackrecovery.lines.TwoBrokers.FAR;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.it.support.Coordinators;
 import io.ackrecovery.it.support.HangingCases;
 import io.ackrecovery.it.support.HangingResource;
@@ -15,6 +16,7 @@ import io.ackrecovery.it.support.RunningBroker;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -98,13 +100,15 @@ class AllClearIT {
 
     @Test
     @Order(4)
-    void findHangingListsItWithoutLoadingItsCoordinator() throws Exception {
+    void bothChecksListItWithoutLoadingItsCoordinator() throws Exception {
         coordinators.unload(0);
+        awaitPeriodicFinding();
         assertThat(shell.paste(FIND))
                 .contains("Transaction " + id + " on broker ")
                 .doesNotContain(ALL_CLEAR);
 
         near.broker().getAdminClient().namespaces().unload("pulsar/system");
+        awaitPeriodicFinding();
         List<String> commands = brokers.findHanging().get(id.toString());
 
         assertThat(coordinators.managedLedger(0)).isNull();
@@ -138,6 +142,19 @@ class AllClearIT {
                 .get();
 
         assertThat(audit()).contains("Transaction " + open + ": in doubt").doesNotContain(" --abort ");
+    }
+
+    /** In a check that begins after this call. Either broker may own the coordinator. */
+    private void awaitPeriodicFinding() {
+        Instant begun = Instant.now();
+        Pause.until(() -> hasFoundSince(near, begun) || hasFoundSince(brokers.far(), begun));
+    }
+
+    private static boolean hasFoundSince(RunningBroker broker, Instant time) throws Exception {
+        JsonNode report = new HangingResource(broker).report();
+        return Instant.parse(report.get("checkedAt").asText()).isAfter(time)
+                && report.get("count").asInt() == 1
+                && report.findValuesAsText("kind").equals(List.of("in_doubt"));
     }
 
     private static String audit(String... options) throws Exception {

@@ -97,6 +97,7 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
     private final EvidenceSearch search;
     private final FullSearches searches;
     private final BrokerCheck check;
+    private final AbsentCoordinators absent;
     private final OnDemandCheck onDemand;
     private final BrokerDirectory directory;
     private final List<ObservableDoubleGauge> gauges = new CopyOnWriteArrayList<>();
@@ -153,8 +154,8 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
         searches = new FullSearches(unloaded, clocks);
         check = new BrokerCheck(
                 settings, clocks, coordinators, search, new LongTransactions(broker.getLocalMetadataStore(), calls));
-        onDemand = new OnDemandCheck(
-                check, coordinators, new AbsentCoordinators(coordinators, search, recovering), search, clocks);
+        absent = new AbsentCoordinators(coordinators, search, recovering);
+        onDemand = new OnDemandCheck(check, coordinators, absent, search, clocks);
         directory = new BrokerDirectory(broker.getLocalMetadataStore());
     }
 
@@ -225,12 +226,17 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
 
     private CompletableFuture<HangingReport> run(List<String> notExamined) {
         Map<TxnID, List<LoadedParticipant>> open = LoadedParticipant.byTransaction(broker);
-        return check.run(open).thenCombine(OnDemandCheck.stuck(search.locks(), open), (found, stuckNow) -> {
+        // Begun together, so that both see the same coordinators as loaded.
+        CompletableFuture<HangingReport> checked = check.run(open)
+                .thenCombine(
+                        absent.check(open, clocks.wall()),
+                        (found, stored) -> stored.addTo(found.withNotExamined(notExamined)));
+        return checked.thenCombine(OnDemandCheck.stuck(search.locks(), open), (found, stuckNow) -> {
             stuckNow.stream()
                     .filter(each -> !stuck.contains(each))
                     .forEach(each -> LOG.warn("Transactions cannot end: {}", each));
             stuck = stuckNow;
-            report = found.withNotExamined(notExamined);
+            report = found;
             lastLook = null;
             return found;
         });

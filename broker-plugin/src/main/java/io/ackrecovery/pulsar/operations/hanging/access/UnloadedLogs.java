@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.operations.hanging.access;
 
+import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogKind;
@@ -165,23 +166,39 @@ public record UnloadedLogs(PulsarService broker, PulsarCalls calls) {
     }
 
     /**
-     * The transactions that a load of this coordinator would put in doubt. Asks no bookie unless the log has a skip or a
-     * stored loss. Fails if the log cannot be read to its end.
+     * What the metadata store has about a coordinator's damaged log. A skip, a repair and a load each change it.
+     *
+     * @param ledgers only the ids, because Pulsar gives an open ledger a new timestamp at each read
      */
-    public CompletableFuture<List<Unfinished>> inDoubt(long coordinator) {
+    public record Damage(ApprovedGaps skips, Losses losses, List<Long> ledgers) {}
+
+    /** Empty if the log has no skip and no stored loss, and thus no transaction in doubt. Asks no bookie. */
+    public CompletableFuture<Optional<Damage>> damage(long coordinator) {
         String name = LogKind.logOfCoordinator(coordinator);
-        return calls.make(() -> open().thenCompose(logs -> logs.metadata().approved(name))
-                        .thenCombine(
-                                new StoredLosses(broker.getLocalMetadataStore()).of(name),
-                                (skips, losses) -> skips.isEmpty() && losses.equals(Losses.NONE)))
-                .thenCompose(isWhole -> isWhole
-                        ? CompletableFuture.completedFuture(List.of())
-                        : openBeforeLastSkip(coordinator, Optional.empty()).thenApply(open -> {
-                            if (!open.isComplete()) {
-                                throw new IllegalStateException("its log has a loss that is not skipped");
-                            }
-                            return open.inDoubt();
-                        }));
+        return calls.make(() -> open().thenCompose(logs -> new StoredLosses(broker.getLocalMetadataStore())
+                .of(name)
+                .thenCompose(losses -> damage(logs.metadata(), name, losses))));
+    }
+
+    private static CompletableFuture<Optional<Damage>> damage(StoredMetadata metadata, String log, Losses losses) {
+        return metadata.approved(log)
+                .thenCompose(skips -> skips.isEmpty() && losses.equals(Losses.NONE)
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : metadata.ledgers(log)
+                                .thenApply(ledgers -> Optional.of(new Damage(
+                                        skips,
+                                        losses,
+                                        ledgers.stream().map(each -> each.id()).toList()))));
+    }
+
+    /** The transactions that a load of this coordinator would put in doubt. Fails if the log cannot be read to its end. */
+    public CompletableFuture<List<Unfinished>> inDoubt(long coordinator) {
+        return openBeforeLastSkip(coordinator, Optional.empty()).thenApply(open -> {
+            if (!open.isComplete()) {
+                throw new IllegalStateException("its log has a loss that is not skipped");
+            }
+            return open.inDoubt();
+        });
     }
 
     /** @param withoutSkip the position for a log that has no skip; if empty, such a log is not read */

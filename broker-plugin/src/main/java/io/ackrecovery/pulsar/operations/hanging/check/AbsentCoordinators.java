@@ -2,6 +2,7 @@ package io.ackrecovery.pulsar.operations.hanging.check;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.ackrecovery.admin.hanging.HangingReport;
 import io.ackrecovery.admin.hanging.HangingReport.Hanging;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.bookkeeper.Stages;
@@ -12,7 +13,9 @@ import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
 import io.ackrecovery.pulsar.operations.hanging.access.LoadedParticipant;
 import io.ackrecovery.pulsar.operations.hanging.access.PulsarCalls;
+import io.ackrecovery.pulsar.operations.hanging.access.UnloadedLogs.Damage;
 import io.ackrecovery.pulsar.operations.hanging.evidence.EvidenceSearch;
+import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionEvidence;
 import io.ackrecovery.store.CoordinatorTransactions.Unfinished;
 import io.ackrecovery.store.record.CoordinatorDetails;
 import io.ackrecovery.store.record.CoordinatorRecord;
@@ -20,8 +23,10 @@ import io.ackrecovery.store.record.MalformedRecord;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -35,31 +40,107 @@ import org.apache.pulsar.transaction.coordinator.TransactionSubscription;
 /**
  * Finds the transactions in doubt of the coordinators that are not loaded. A load would not end them, so they hang
  * although no broker has them in memory. Leaves a coordinator to its owner if it has one, and loads and assigns nothing.
- *
- * @param recovering the logs whose recovery in this broker has not finished
+ * Runs on the thread of {@link PulsarCalls}, one call at a time.
  */
-public record AbsentCoordinators(
-        Coordinators coordinators, EvidenceSearch search, Supplier<Stream<String>> recovering) {
+public final class AbsentCoordinators {
 
     /** Their logs are searched at once, so that a look waits for one timeout at most. The others are only counted. */
     private static final int MAX_LISTED = 16;
 
+    private static final int MAX_NOT_EXAMINED = 100;
+
     /** The count of the result includes the transactions that are not listed. */
-    record Found(CheckResult result, List<Hanging> listed) {}
+    public record Found(CheckResult result, List<Hanging> listed) {
 
-    private record Read(CheckResult result, List<Unfinished> inDoubt) {
-
-        static Read failed(String why) {
-            return new Read(CheckResult.notExamined(why), List.of());
+        public HangingReport addTo(HangingReport report) {
+            return new HangingReport(
+                    report.off(),
+                    report.checkedAt(),
+                    report.count() + (result instanceof CheckResult.Finding all ? all.count() : 0),
+                    Stream.concat(report.transactions().stream(), listed.stream())
+                            .sorted(Comparator.comparingLong(each -> -each.ageInMillis()))
+                            .toList(),
+                    report.notKnown(),
+                    report.incomplete(),
+                    report.pending(),
+                    Stream.concat(result.notExamined().stream(), report.notExamined().stream())
+                            .limit(MAX_NOT_EXAMINED)
+                            .toList());
         }
     }
 
+    /** @param result names what was not examined */
+    private record Part<T>(CheckResult result, List<T> items) {
+
+        static <T> Part<T> failed(String why) {
+            return new Part<>(CheckResult.notExamined(why), List.of());
+        }
+
+        static <T> Part<T> of(List<Part<T>> parts) {
+            return new Part<>(
+                    parts.stream().map(Part::result).reduce(CheckResult.CLEAR, CheckResult::and),
+                    parts.stream().flatMap(part -> part.items().stream()).toList());
+        }
+    }
+
+    private record Damaged(long coordinator, Damage damage) {}
+
+    private record InDoubt(TxnID id, Optional<Instant> begun, TransactionEvidence evidence) {
+
+        Hanging describe(Map<TxnID, List<LoadedParticipant>> open, long now) {
+            long age = Math.max(0, now - begun.map(Instant::toEpochMilli).orElse(now));
+            return TrackedTransaction.describe(
+                    id, HangingKind.IN_DOUBT, age, evidence, open.getOrDefault(id, List.of()));
+        }
+    }
+
+    private final Coordinators coordinators;
+    private final EvidenceSearch search;
+    private final Supplier<Stream<String>> recovering;
+
+    /** The logs that were last read, and what they showed. */
+    private List<Damaged> lastDamaged = List.of();
+
+    private Part<InDoubt> lastRead = new Part<>(CheckResult.CLEAR, List.of());
+
+    /** For how many periodic checks that read counts, and how many have followed it. */
+    private int pause;
+
+    private int checks;
+
+    /** @param recovering the logs whose recovery in this broker has not finished */
+    public AbsentCoordinators(Coordinators coordinators, EvidenceSearch search, Supplier<Stream<String>> recovering) {
+        this.coordinators = coordinators;
+        this.search = search;
+        this.recovering = recovering;
+    }
+
     /**
-     * Never fails.
+     * For an operator's look: reads every damaged log. Never fails.
      *
      * @param now milliseconds since 1970
      */
     CompletableFuture<Found> find(Map<TxnID, List<LoadedParticipant>> open, long now) {
+        return find(open, now, false);
+    }
+
+    /**
+     * For the periodic check: reads the damaged logs only after a change or a pause. Does not name the coordinators that
+     * are recovering, which have their own status and findings. Never fails.
+     */
+    public CompletableFuture<Found> check(Map<TxnID, List<LoadedParticipant>> open, long now) {
+        return find(open, now, true);
+    }
+
+    private CompletableFuture<Found> find(Map<TxnID, List<LoadedParticipant>> open, long now, boolean isPeriodic) {
+        return damaged(isPeriodic)
+                .thenCompose(damaged -> (isPeriodic && damaged.items().equals(lastDamaged) && ++checks < pause
+                                ? completedFuture(lastRead)
+                                : readAndKeep(damaged.items()))
+                        .thenApply(read -> describe(damaged.result().and(read.result()), read.items(), open, now)));
+    }
+
+    private CompletableFuture<Part<Damaged>> damaged(boolean isPeriodic) {
         Set<Long> ready = coordinators.local().keySet();
         Set<String> unfinished = recovering.get().collect(Collectors.toSet());
         return coordinators
@@ -67,46 +148,87 @@ public record AbsentCoordinators(
                 .thenCompose(count -> Stages.forEach(
                         LongStream.range(0, count)
                                 .filter(id -> !ready.contains(id))
+                                .filter(id -> !isPeriodic || !unfinished.contains(LogKind.logOfCoordinator(id)))
                                 .boxed()
                                 .toList(),
                         PulsarCalls.AT_ONCE,
                         id -> unfinished.contains(LogKind.logOfCoordinator(id))
-                                ? completedFuture(Read.failed("coordinator " + id + " is not recovered"))
-                                : read(id)))
-                .exceptionally(
-                        failure -> List.of(Read.failed("the coordinators are not listed: " + Causes.text(failure))))
-                .thenCompose(all -> list(all, open, now));
+                                ? completedFuture(Part.<Damaged>failed("coordinator " + id + " is not recovered"))
+                                : damage(id)))
+                .thenApply(Part::of)
+                .exceptionally(failure -> Part.failed("the coordinators are not listed: " + Causes.text(failure)));
     }
 
-    private CompletableFuture<Read> read(long id) {
+    private CompletableFuture<Part<Damaged>> damage(long id) {
         return coordinators
                 .isOwnedElsewhere(id)
                 .thenCompose(isElsewhere -> isElsewhere
-                        ? completedFuture(List.<Unfinished>of())
-                        : search.participants().unloaded().inDoubt(id))
-                .thenApply(inDoubt -> new Read(CheckResult.of(inDoubt.size(), List.of()), inDoubt))
-                .exceptionally(failure -> Read.failed("coordinator " + id
-                        + " is not loaded, and may have transactions in doubt: " + Causes.text(failure)));
+                        ? completedFuture(Optional.<Damage>empty())
+                        : search.participants().unloaded().damage(id))
+                .thenApply(found -> new Part<>(
+                        CheckResult.CLEAR,
+                        found.map(damage -> new Damaged(id, damage)).stream().toList()))
+                .exceptionally(failure -> unread(id, failure));
     }
 
-    private CompletableFuture<Found> list(List<Read> all, Map<TxnID, List<LoadedParticipant>> open, long now) {
-        CheckResult result = all.stream().map(Read::result).reduce(CheckResult.CLEAR, CheckResult::and);
+    private static <T> Part<T> unread(long id, Throwable failure) {
+        return Part.failed(
+                "coordinator " + id + " is not loaded, and may have transactions in doubt: " + Causes.text(failure));
+    }
+
+    /** The pause ends also without a change, since bookies return and participants change. It grows after a failure. */
+    private CompletableFuture<Part<InDoubt>> readAndKeep(List<Damaged> damaged) {
+        return Stages.forEach(damaged, PulsarCalls.AT_ONCE, each -> read(each.coordinator()))
+                .thenCompose(all -> list(Part.of(all)))
+                .thenApply(read -> {
+                    int afterFailure = damaged.equals(lastDamaged) && !isComplete(lastRead)
+                            ? Math.min(2 * pause, TrackedTransaction.MAX_INTERVALS)
+                            : 1;
+                    pause = isComplete(read) ? TrackedTransaction.MAX_INTERVALS : afterFailure;
+                    checks = 0;
+                    lastDamaged = damaged;
+                    lastRead = read;
+                    return read;
+                });
+    }
+
+    private static boolean isComplete(Part<?> part) {
+        return part.result().notExamined().isEmpty();
+    }
+
+    private CompletableFuture<Part<Unfinished>> read(long id) {
+        return search.participants()
+                .unloaded()
+                .inDoubt(id)
+                .thenApply(inDoubt -> new Part<>(CheckResult.of(inDoubt.size(), List.of()), inDoubt))
+                .exceptionally(failure -> unread(id, failure));
+    }
+
+    private CompletableFuture<Part<InDoubt>> list(Part<Unfinished> all) {
         return Stages.forEach(
-                        all.stream()
-                                .flatMap(read -> read.inDoubt().stream())
-                                .limit(MAX_LISTED)
-                                .toList(),
+                        all.items().stream().limit(MAX_LISTED).toList(),
                         MAX_LISTED,
-                        transaction -> Stages.call(() -> describe(transaction, open, now)))
-                .thenApply(listed -> new Found(result, listed))
-                .exceptionally(failure -> new Found(
-                        result.and(CheckResult.notExamined(
-                                "the transactions in doubt, which audit lists: " + Causes.text(failure))),
-                        List.of()));
+                        transaction -> Stages.call(() -> examine(transaction)))
+                .thenApply(listed -> new Part<>(all.result(), listed))
+                .exceptionally(failure -> new Part<>(all.result().and(notListed(failure)), List.of()));
     }
 
-    private CompletableFuture<Hanging> describe(
-            Unfinished transaction, Map<TxnID, List<LoadedParticipant>> open, long now) {
+    private static Found describe(
+            CheckResult result, List<InDoubt> listed, Map<TxnID, List<LoadedParticipant>> open, long now) {
+        try {
+            return new Found(
+                    result,
+                    listed.stream().map(each -> each.describe(open, now)).toList());
+        } catch (RuntimeException failure) {
+            return new Found(result.and(notListed(failure)), List.of());
+        }
+    }
+
+    private static CheckResult notListed(Throwable failure) {
+        return CheckResult.notExamined("the transactions in doubt, which audit lists: " + Causes.text(failure));
+    }
+
+    private CompletableFuture<InDoubt> examine(Unfinished transaction) {
         TxnID id = TxnIds.toPulsar(transaction.records().get(0).txnId());
         List<CoordinatorDetails> records =
                 transaction.records().stream().map(AbsentCoordinators::details).toList();
@@ -120,17 +242,10 @@ public record AbsentCoordinators(
                             .subscription(each.name())
                             .build()));
         }
-        long age = Math.max(
-                0, now - records.get(0).written().map(Instant::toEpochMilli).orElse(now));
         return search.participants()
                 .of(id, topics, subscriptions, 0)
                 .thenCompose(listed -> search.recorded(id, listed))
-                .thenApply(evidence -> TrackedTransaction.describe(
-                        id,
-                        HangingKind.IN_DOUBT,
-                        age,
-                        evidence.and(Set.of(Fact.IN_DOUBT)),
-                        open.getOrDefault(id, List.of())));
+                .thenApply(evidence -> new InDoubt(id, records.get(0).written(), evidence.and(Set.of(Fact.IN_DOUBT))));
     }
 
     private static CoordinatorDetails details(CoordinatorRecord record) {

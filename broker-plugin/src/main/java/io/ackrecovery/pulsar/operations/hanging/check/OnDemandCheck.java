@@ -2,7 +2,6 @@ package io.ackrecovery.pulsar.operations.hanging.check;
 
 import io.ackrecovery.admin.hanging.HangingReport;
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.operations.text.CheckResult;
 import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
 import io.ackrecovery.pulsar.operations.hanging.access.LoadedParticipant;
 import io.ackrecovery.pulsar.operations.hanging.access.ParticipantLocks;
@@ -11,7 +10,6 @@ import io.ackrecovery.pulsar.operations.hanging.access.Requests;
 import io.ackrecovery.pulsar.operations.hanging.evidence.EvidenceSearch;
 import io.ackrecovery.pulsar.runtime.Clocks;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -61,19 +59,15 @@ public record OnDemandCheck(
         return looked.thenCompose(found -> notExamined(found)
                 .thenCombine(
                         absent.find(open(), clocks.wall()),
-                        (omitted, stored) -> new HangingReport(
+                        (omitted, stored) -> stored.addTo(new HangingReport(
                                 off,
                                 found.checkedAt(),
-                                found.count() + (stored.result() instanceof CheckResult.Finding all ? all.count() : 0),
-                                Stream.concat(found.transactions().stream(), stored.listed().stream())
-                                        .sorted(Comparator.comparingLong(each -> -each.ageInMillis()))
-                                        .toList(),
+                                found.count(),
+                                found.transactions(),
                                 found.notKnown(),
                                 found.incomplete(),
                                 found.pending(),
-                                Stream.concat(stored.result().notExamined().stream(), omitted.stream())
-                                        .limit(MAX_LISTED)
-                                        .toList())));
+                                omitted))));
     }
 
     private CompletableFuture<HangingReport> confirm(long begun) {
