@@ -170,9 +170,10 @@ record Failure(
         return explain(batchInDoubt.get(), reason, rowToRepeat(cause.getClass()));
     }
 
-    /** Puts the remedy before the cause, because a status cuts long texts off. */
+    /** Shortens the cause, because a status would cut the remedy out of a longer text. */
     private Throwable explain(TargetFailure target, String reason, String remedy) {
-        return target.withMessage(reason + ". " + remedy + ". Cause: " + Causes.text(cause));
+        String advice = reason + ". " + remedy + ". Cause: ";
+        return target.withMessage(advice + Causes.textAfter(Causes.nameOf(target.getClass()) + ": " + advice, cause));
     }
 
     private static String rowToRepeat(Class<?> type) {

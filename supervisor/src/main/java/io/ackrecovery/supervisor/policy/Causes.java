@@ -60,6 +60,11 @@ public final class Causes {
                 2 * MAX_TEXT);
     }
 
+    /** Like {@link #text}, but so short that it is not cut again after these words, unless they leave it no room. */
+    public static String textAfter(String words, Throwable failure) {
+        return shortened(describe(unwrap(failure)), Math.max(MAX_TEXT / 8, MAX_TEXT - words.length()));
+    }
+
     private static String describe(Throwable cause) {
         String message = messageOf(cause);
         String name = nameOf(cause.getClass());
