@@ -105,11 +105,6 @@ public record BookieFacts(int writable, List<String> readOnly, List<String> down
         return needed(conf, conf.getManagedLedgerDefaultEnsembleSize(), conf.getManagedLedgerDefaultWriteQuorum());
     }
 
-    /** Pulsar passes on only the text of BookKeeper's error. */
-    static boolean isLackOfBookies(String error) {
-        return error.contains(BKException.getMessage(BKException.Code.NotEnoughBookiesException));
-    }
-
     /** Says what the bookies show about a ledger that cannot be created, and adds the steps. */
     Draft explainLack(Draft draft) {
         if (lacksRacks) {

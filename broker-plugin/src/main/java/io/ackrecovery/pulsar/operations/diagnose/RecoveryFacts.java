@@ -7,6 +7,7 @@ import io.ackrecovery.operations.bookies.CopyFacts;
 import io.ackrecovery.pulsar.logs.LastSteps;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.util.List;
+import org.apache.bookkeeper.client.BKException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,7 +55,7 @@ record RecoveryFacts(
         }
 
         boolean lacksBookies() {
-            return problem == Problem.UNAVAILABLE && BookieFacts.isLackOfBookies(text);
+            return problem == Problem.UNAVAILABLE && isLackOfBookies(text);
         }
 
         Disks disks() {
@@ -99,5 +100,10 @@ record RecoveryFacts(
                                 failure.tieredStorage,
                                 failure.inPolicies),
                         servesConsumers);
+    }
+
+    /** Pulsar passes on only the text of BookKeeper's error. */
+    static boolean isLackOfBookies(String error) {
+        return error.contains(BKException.getMessage(BKException.Code.NotEnoughBookiesException));
     }
 }

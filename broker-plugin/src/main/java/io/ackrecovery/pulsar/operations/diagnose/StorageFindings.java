@@ -90,7 +90,7 @@ record StorageFindings(ClusterFacts seen) {
                     .step(TopicAdvice.forRefusedLoad()));
         }
         if (symptoms.get(0).copies() == null
-                && BookieFacts.isLackOfBookies(symptoms.get(0).text())) {
+                && RecoveryFacts.isLackOfBookies(symptoms.get(0).text())) {
             return Optional.of(seen.bookies()
                     .orElse(BookieFacts.UNKNOWN)
                     .explainLack(draft.section(NewLedgerAdvice.SECTION))

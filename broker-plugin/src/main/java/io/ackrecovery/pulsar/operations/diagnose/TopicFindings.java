@@ -59,7 +59,7 @@ record TopicFindings(Observations seen) {
         }
         Optional<String> recentError = failed.filter(load -> now - load.at() <= FailedLoads.RECENT.toMillis())
                 .map(TopicDamage::error);
-        if (recentError.filter(BookieFacts::isLackOfBookies).isPresent()) {
+        if (recentError.filter(RecoveryFacts::isLackOfBookies).isPresent()) {
             return withLackOfBookies(withError(
                             Cause.LOAD_FAILING, "The last load of the topic could not create a ledger.", failed))
                     .step(advice(partition).toLoad());
