@@ -134,7 +134,7 @@ class AdminServletTest {
         try (RawClient request = new RawClient(served.address()).send("GET /base/ready HTTP/1.1\r\nHost: a\r\n\r\n");
                 RawClient stream =
                         new RawClient(served.address()).send("GET /base/api/v1/events HTTP/1.1\r\nHost: a\r\n\r\n")) {
-            Awaitility.await().until(() -> !recoveries.commands.isEmpty());
+            Awaitility.await().until(() -> !recoveries.pages.isEmpty());
             assertThat(stream.in().read()).isEqualTo('H');
             served.close();
             request.readAll();

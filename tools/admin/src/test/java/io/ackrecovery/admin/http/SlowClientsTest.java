@@ -87,7 +87,7 @@ class SlowClientsTest {
         try (TestServer served = TestServer.start("max-requests = 1, answer-timeout = 1s", recoveries)) {
             recoveries.silent = true;
             RawClient waiting = open(served).send(READY);
-            Awaitility.await().until(() -> !recoveries.commands.isEmpty());
+            Awaitility.await().until(() -> !recoveries.pages.isEmpty());
             assertThat(served.get("/health")).startsWith("HTTP/1.1 503 ").contains("max-requests");
             assertThat(waiting.readAll()).startsWith("HTTP/1.1 503 ").contains("answer-timeout");
         }

@@ -135,7 +135,7 @@ class NodeServerTest {
         int port = server.address().getPort();
         recoveries.silent = true;
         RawClient waiting = open().send("GET /ready HTTP/1.1\r\nHost: localhost\r\n\r\n");
-        Awaitility.await().until(() -> !recoveries.commands.isEmpty());
+        Awaitility.await().until(() -> !recoveries.pages.isEmpty());
         server.close();
         waiting.readAll();
         start("port = " + port, "");
