@@ -19,12 +19,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CauseReportTest {
     private static final LogKind KIND = LogKind.PENDING_ACKS;
     private static final String RESTORE = "Restore access to the bookies";
-    private static final LogUnavailable UNEXPLAINED =
+    private final LogUnavailable unexplained =
             new LogUnavailable("cannot read", new IOException("wrapper", new IOException("Too many open files")));
 
     @Test
     void withoutASignOfABookieTheCauseIsNotKnown() {
-        CauseReport cause = CauseReport.of(UNEXPLAINED, KIND);
+        CauseReport cause = CauseReport.of(unexplained, KIND);
 
         assertThat(cause.remedy()).startsWith("The cause is not known").doesNotContain(RESTORE);
         assertThat(cause.message()).endsWith("Too many open files");
@@ -40,7 +40,7 @@ class CauseReportTest {
 
     @Test
     void theListingCanShowABookieThatIsDown() {
-        assertThat(OfflineAdvice.steps(UNEXPLAINED, KIND, true).get(0)).startsWith(RESTORE);
+        assertThat(OfflineAdvice.steps(unexplained, KIND, true).get(0)).startsWith(RESTORE);
     }
 
     @Test
@@ -59,9 +59,9 @@ class CauseReportTest {
         assertThat(CauseReport.withoutKind("timeout").steps()).isEmpty();
     }
 
-    private static String remedy(Reply reply) {
+    private String remedy(Reply reply) {
         CopyFacts copies = new CopyFacts(7, new TreeMap<>(Map.of("bk1:3181", reply)));
         List<String> toRepair = copies.suspects();
-        return OfflineAdvice.text(StorageExamination.steps(KIND, UNEXPLAINED, copies, toRepair));
+        return OfflineAdvice.text(StorageExamination.steps(KIND, unexplained, copies, toRepair));
     }
 }
