@@ -22,12 +22,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.commons.lang3.reflect.FieldUtils;
 import org.apache.pulsar.broker.TransactionMetadataStoreService;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.transaction.coordinator.TransactionCoordinatorID;
-import org.apache.pulsar.transaction.coordinator.impl.MLTransactionMetadataStore;
+import org.apache.pulsar.transaction.coordinator.impl.TxnLogBufferedWriter;
 import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -319,7 +320,7 @@ class CoordinatorIT {
         }
     }
 
-    /** The broker forgets a timeout if it cannot write the abort to the log, for example without enough bookies. */
+    /** The broker forgets a timeout if its write of the abort fails in a way that it does not retry. */
     @Test
     @Tag("slow")
     void aTransactionIsAbortedAlthoughTheBrokerHasForgottenItsTimeoutUnlessItIsInDoubt() throws Exception {
@@ -338,18 +339,21 @@ class CoordinatorIT {
             coordinators.loadEventually(id);
             coordinators.shortenPatience(id, Duration.ofMillis(200));
 
-            Interception.wrapField(
-                    MLTransactionMetadataStore.class,
-                    "timeoutTracker",
-                    running.broker()
-                            .getTransactionMetadataStoreService()
-                            .getStores()
-                            .get(TransactionCoordinatorID.get(id)),
-                    (tracker, method, arguments) -> method.getName().equals("addTransaction")
-                            ? null
-                            : Interception.proceed(tracker, method, arguments));
             long forgotten = coordinators.begin(id, 10_000).getLeastSigBits();
-            Pause.until(() -> coordinators.unfinished(id).contains(forgotten));
+            AtomicBoolean hasFailed = new AtomicBoolean();
+            Object store = running.broker()
+                    .getTransactionMetadataStoreService()
+                    .getStores()
+                    .get(TransactionCoordinatorID.get(id));
+            Object writer =
+                    FieldUtils.readField(FieldUtils.readField(store, "transactionLog", true), "bufferedWriter", true);
+            Interception.wrapField(TxnLogBufferedWriter.class, "managedLedger", writer, (log, method, arguments) -> {
+                if (method.getName().equals("asyncAddEntry") && !hasFailed.getAndSet(true)) {
+                    throw new IllegalStateException("a failure that the broker does not retry");
+                }
+                return Interception.proceed(log, method, arguments);
+            });
+            Pause.until(hasFailed::get);
             Pause.until(() -> !coordinators.unfinished(id).contains(forgotten));
             assertThat(coordinators.status(inDoubt)).isEqualTo(TxnStatus.OPEN);
         }
