@@ -91,7 +91,7 @@ class EndingIT {
         near.unload(FAR + "unloaded");
 
         String output = shell.paste(command(nearApi, transaction, 0));
-        passWithLowWaterMark(FAR + "unloaded", transaction);
+        passWithLowWaterMark(FAR + "unloaded", transaction, 0);
 
         assertThat(brokers.delivered(FAR + "unloaded")).containsExactly(0, 1);
         assertThat(brokers.delivered(NEAR + "unloaded")).containsExactly(1);
@@ -152,7 +152,9 @@ class EndingIT {
                 .startsWith("409")
                 .contains("--search", "--accept-loss");
         shell.paste(command(nearApi, first.getTxnID(), 0).replace("--search", "--accept-loss"));
-        passWithLowWaterMark(FAR + "later", second.getTxnID());
+        // The coordinator has lost the second one too, so it waits for an operator.
+        passWithLowWaterMark(FAR + "later", second.getTxnID(), 1);
+        shell.paste(command(farApi, second.getTxnID(), 1).replace("--search", "--accept-loss"));
 
         assertThat(brokers.delivered(FAR + "later")).containsExactly(0, 1);
         assertThat(brokers.delivered(NEAR + "later")).containsExactly(1);
@@ -337,13 +339,13 @@ class EndingIT {
     }
 
     /** As the end of a later transaction does. */
-    private void passWithLowWaterMark(String topic, TxnID leftover) throws Exception {
+    private void passWithLowWaterMark(String topic, TxnID leftover, int stayOpen) throws Exception {
         long number = leftover.getLeastSigBits();
         near.broker()
                 .getTransactionBufferClient()
                 .commitTxnOnTopic(topic, 0, number + 1, number)
                 .get();
-        Pause.until(() -> brokers.far().loaded(topic).getTransactionBuffer().getOngoingTxnCount() == 0);
+        Pause.until(() -> brokers.far().loaded(topic).getTransactionBuffer().getOngoingTxnCount() == stayOpen);
     }
 
     /** The only command of {@code audit}, which must be that of the coordinator's broker. */
