@@ -43,7 +43,7 @@ record FindHanging(BrokerApi api, Output out) {
         out.document(reports);
         CheckResult answered = reports.entrySet().stream()
                 .map(each -> resultOf(each.getKey(), each.getValue()))
-                .reduce(CheckResult.CLEAR, CheckResult::and);
+                .reduce(CheckResult.clear(), CheckResult::and);
         if (answered instanceof CheckResult.Finding) {
             out.note("Without --yes, the commands below only show what they would do.");
         }

@@ -52,7 +52,7 @@ final class Investigation {
     /** These brokers are not asked again, so that each costs one timeout. */
     private final Map<String, Owner> failed = new ConcurrentHashMap<>();
 
-    private volatile CheckResult snapshotScan = CheckResult.CLEAR;
+    private volatile CheckResult snapshotScan = CheckResult.clear();
 
     Investigation(Sources sources, String topic, @Nullable String subscription) {
         this.sources = sources;

@@ -77,7 +77,7 @@ public record HangingTable(PrintWriter out, Colors paint, boolean all) {
         if (report.result() instanceof CheckResult.Clear) {
             out.println("Nothing hangs in this log.");
         } else {
-            printConclusion(report, CheckResult.CLEAR, ReportText.of(out).width());
+            printConclusion(report, CheckResult.clear(), ReportText.of(out).width());
         }
     }
 

@@ -7,8 +7,6 @@ import java.util.stream.Stream;
 /** How a check has ended. A closing line may give an all-clear only for {@link Clear}. */
 public sealed interface CheckResult {
 
-    CheckResult CLEAR = new Clear();
-
     /** The check has examined all of its scope, and found nothing. */
     record Clear() implements CheckResult {
         @Override
@@ -40,11 +38,15 @@ public sealed interface CheckResult {
     /** What the check has left out, each with its reason. */
     List<String> notExamined();
 
+    static CheckResult clear() {
+        return new Clear();
+    }
+
     static CheckResult of(int findings, Collection<String> notExamined) {
         if (findings > 0) {
             return new Finding(findings, List.copyOf(notExamined));
         }
-        return notExamined.isEmpty() ? CLEAR : new NotExamined(List.copyOf(notExamined));
+        return notExamined.isEmpty() ? clear() : new NotExamined(List.copyOf(notExamined));
     }
 
     static CheckResult notExamined(String whatAndWhy) {

@@ -13,9 +13,9 @@ class CheckResultTest {
 
     @Test
     void isClearOnlyIfEveryCheckIs() {
-        assertThat(CheckResult.CLEAR.and(CheckResult.of(0, List.of()))).isEqualTo(CheckResult.CLEAR);
-        assertThat(CheckResult.CLEAR.and(LEFT_OUT).and(LEFT_OUT)).isEqualTo(LEFT_OUT);
-        assertThat(FOUND.and(CheckResult.CLEAR)).isEqualTo(FOUND);
+        assertThat(CheckResult.clear().and(CheckResult.of(0, List.of()))).isEqualTo(CheckResult.clear());
+        assertThat(CheckResult.clear().and(LEFT_OUT).and(LEFT_OUT)).isEqualTo(LEFT_OUT);
+        assertThat(FOUND.and(CheckResult.clear())).isEqualTo(FOUND);
     }
 
     @Test

@@ -78,7 +78,7 @@ public final class AbsentCoordinators {
 
         static <T> Part<T> of(List<Part<T>> parts) {
             return new Part<>(
-                    parts.stream().map(Part::result).reduce(CheckResult.CLEAR, CheckResult::and),
+                    parts.stream().map(Part::result).reduce(CheckResult.clear(), CheckResult::and),
                     parts.stream().flatMap(part -> part.items().stream()).toList());
         }
     }
@@ -101,7 +101,7 @@ public final class AbsentCoordinators {
     /** The logs that were last read, and what they showed. */
     private List<Damaged> lastDamaged = List.of();
 
-    private Part<InDoubt> lastRead = new Part<>(CheckResult.CLEAR, List.of());
+    private Part<InDoubt> lastRead = new Part<>(CheckResult.clear(), List.of());
 
     /** For how many periodic checks that read counts, and how many have followed it. */
     private int pause;
@@ -166,7 +166,7 @@ public final class AbsentCoordinators {
                         ? completedFuture(Optional.<Damage>empty())
                         : search.participants().unloaded().damage(id))
                 .thenApply(found -> new Part<>(
-                        CheckResult.CLEAR,
+                        CheckResult.clear(),
                         found.map(damage -> new Damaged(id, damage)).stream().toList()))
                 .exceptionally(failure -> unread(id, failure));
     }

@@ -47,7 +47,7 @@ class AbsentCoordinatorsTest {
     void doesNotReadAHealthyLog() {
         when(logs.damage(0)).thenReturn(completedFuture(Optional.empty()));
 
-        assertThat(checks(100)).isEqualTo(CheckResult.CLEAR);
+        assertThat(checks(100)).isEqualTo(CheckResult.clear());
         verify(logs, never()).inDoubt(0);
     }
 
@@ -74,7 +74,7 @@ class AbsentCoordinatorsTest {
         verify(logs, times(4)).inDoubt(0);
 
         when(logs.inDoubt(0)).thenReturn(completedFuture(List.of()));
-        assertThat(checks(1)).isEqualTo(CheckResult.CLEAR);
+        assertThat(checks(1)).isEqualTo(CheckResult.clear());
     }
 
     private void endsWithLedger(long last) {
