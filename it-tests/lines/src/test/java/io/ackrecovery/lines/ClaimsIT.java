@@ -155,7 +155,7 @@ class ClaimsIT {
                         "has lost entries");
         assertThat(found.get("facts").toString()).contains("entries_lost");
         assertThat(shell.pasteRefused("pulsar-admin ack-recovery end-transaction --commit --transaction '" + id + "'"))
-                .contains("which has a preview");
+                .contains("Nothing was ended", "A transaction ends only with --yes");
         shell.paste(commit);
         assertThat(brokers.delivered(topic)).containsExactly(0, 1, 3);
     }
