@@ -75,6 +75,11 @@ final class FailedDeletion {
                 "Reloading a subscription whose deletion has failed: topic={} subscription={}",
                 live.topic().getName(),
                 name);
+        if (live.subscription().getCursor().isClosed()) {
+            // The deletion has failed at the cursor, which a new subscription would take over.
+            live.reloadTopic();
+            return;
+        }
         Stages.call(() -> live.topic().unloadSubscription(name)).whenComplete((replaced, failure) -> {
             // Pulsar leaves the subscription fenced if its topic is busy.
             if (failure != null && live.isCurrent()) {

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FailedDeletionIT {
     private static final String TOPICS = "persistent://public/default/failed-deletion-";
 
-    /** The logs whose metadata cannot be read, with the number of attempts. */
+    /** The managed ledgers whose metadata cannot be read or removed, with the number of attempts. */
     private static final Map<Object, AtomicInteger> FAILING = new ConcurrentHashMap<>();
 
     private static RunningBroker broker;
@@ -59,8 +59,8 @@ class FailedDeletionIT {
                 "store",
                 broker.broker().getDefaultManagedLedgerFactory(),
                 (store, method, arguments) -> {
-                    AtomicInteger attempts =
-                            method.getName().equals("getManagedLedgerInfo") ? FAILING.get(arguments[0]) : null;
+                    boolean canFail = method.getName().matches("getManagedLedgerInfo|asyncRemoveCursor");
+                    AtomicInteger attempts = canFail ? FAILING.get(arguments[0]) : null;
                     if (attempts == null) {
                         return Interception.proceed(store, method, arguments);
                     }
@@ -127,6 +127,27 @@ class FailedDeletionIT {
                         .asyncExists(log)
                         .get())
                 .isFalse();
+    }
+
+    @Test
+    void theSubscriptionDeliversAfterTheDeletionOfItsCursorHasFailed() throws Exception {
+        String topic = TOPICS + "cursor";
+        acknowledgeFirstOfTwo(topic);
+        long ledger = broker.ledgersOfLog(topic).get(0);
+        broker.unload(topic);
+        broker.tap().failReads(ledger, Integer.MAX_VALUE);
+        Pause.until(load(topic)::checkIfPendingAckStoreInit);
+        String messages = broker.loaded(topic).getManagedLedger().getName();
+        FAILING.put(messages, new AtomicInteger());
+
+        assertThatThrownBy(() -> topics().deleteSubscription(topic, SUBSCRIPTION))
+                .isInstanceOf(PulsarAdminException.class);
+        assertThat(FAILING.remove(messages)).hasPositiveValue();
+        broker.tap().failReads(ledger, 0);
+
+        try (Consumer<Integer> consumer = broker.client().subscribeAsync(topic).get(30, TimeUnit.SECONDS)) {
+            assertThat(broker.client().deliveredBeforeNext(consumer)).contains(1);
+        }
     }
 
     private static Transaction acknowledgeFirstOfTwo(String topic) throws Exception {
