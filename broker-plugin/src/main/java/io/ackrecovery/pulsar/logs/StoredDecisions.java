@@ -105,7 +105,7 @@ public record StoredDecisions(MetadataStore store, int max) {
         return store.getChildrenFromStore(ROOT).thenAccept(names -> {
             if (names.size() >= max) {
                 throw new IllegalStateException("the metadata store has " + names.size() + " decisions in " + ROOT
-                        + "; delete those whose transactions audit does not list");
+                        + "; delete some as docs/hanging.md#delete-stored-decisions says");
             }
         });
     }
