@@ -13,6 +13,7 @@ import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
+import io.ackrecovery.log.ReadLoop;
 import io.ackrecovery.log.internal.bookie.EntrySource;
 import io.ackrecovery.log.internal.bookie.FailedRange;
 import io.ackrecovery.log.internal.bookie.LedgerSkip;
@@ -42,7 +43,7 @@ import java.util.function.Supplier;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 
 /**
- * A log that reads its ledgers with the BookKeeper client. Keeps one ledger open, and opens the next one while the last
+ * A log that reads its ledgers with the BookKeeper client. Keeps one ledger open, and opens the next ones while the last
  * entries of the current one are read. Subclasses define who owns the log. Stages complete on threads of BookKeeper and
  * the managed ledger. Thread-safe.
  */
@@ -466,7 +467,7 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
         LogPosition last = new LogPosition(start.ledgerId(), start.entryId() + count - 1);
         LogGap requested = new LogGap(start, chain.nextValid(last.next()), count);
         if (count == rest.entries() || reader.pipeline().reaches(end)) {
-            openInAdvance(chain.ledger(rest.resumeAt().ledgerId()));
+            openInAdvance(rest.resumeAt());
         }
         return Stages.classified(read.entries(), FailureContext.reading(name(), rest, requested))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
@@ -502,10 +503,17 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
         return id -> readsDeleted ? isLost(new LogPosition(ledger, id)) : !isNeeded(new LogPosition(ledger, id));
     }
 
-    /** @param next may be null */
-    private void openInAdvance(Ledger next) {
-        if (next != null && next.entries() > 0 && offloadedCopy(next).isEmpty()) {
+    /** Goes on past short ledgers, which are read in less time than it takes to open one. */
+    private void openInAdvance(LogPosition from) {
+        long entries = 0;
+        for (int left = slot.reach(); left > 0 && entries < ReadLoop.ENTRIES; left--) {
+            Ledger next = chain.ledger(from.ledgerId());
+            if (next == null || next.entries() <= 0 || offloadedCopy(next).isPresent()) {
+                return;
+            }
             slot.prepare(next.id(), () -> opener.open(next, lane));
+            entries += next.entries();
+            from = chain.afterLedger(next.id());
         }
     }
 

@@ -1,14 +1,21 @@
 package io.ackrecovery.log.bookkeeper;
 
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.bookkeeper.mledger.ManagedLedgerException.CursorAlreadyClosedException;
 
 /**
- * Keeps the current ledger open between reads, and opens the next one in advance. Closes a ledger when reading moves
+ * Keeps the current ledger open between reads, and opens the next ones in advance. Closes a ledger when reading moves
  * on. Thread-safe.
  */
 final class ReaderSlot {
+
+    private static final int MAX_REACH = 16;
 
     private record Opened(long ledger, CompletableFuture<LedgerReader> reader) {
 
@@ -34,7 +41,8 @@ final class ReaderSlot {
     }
 
     private Opened current = Opened.NOTHING;
-    private Opened next = Opened.NOTHING;
+    private final NavigableMap<Long, Opened> next = new TreeMap<>();
+    private int reach = 1;
     private boolean closed;
 
     /**
@@ -44,7 +52,7 @@ final class ReaderSlot {
      */
     CompletableFuture<LedgerReader> reader(long ledger, Supplier<CompletableFuture<LedgerReader>> open) {
         Opened previous;
-        Opened skipped;
+        List<Opened> skipped;
         CompletableFuture<LedgerReader> reader;
         boolean prepared;
         synchronized (this) {
@@ -55,61 +63,76 @@ final class ReaderSlot {
                 return current.reader;
             }
             previous = current;
-            prepared = next.isOf(ledger);
-            skipped = prepared ? Opened.NOTHING : next;
-            current = prepared ? next : new Opened(ledger, new CompletableFuture<>());
-            next = Opened.NOTHING;
+            prepared = next.containsKey(ledger);
+            skipped = removeAll(prepared ? next.headMap(ledger) : next);
+            current = prepared ? next.remove(ledger) : new Opened(ledger, new CompletableFuture<>());
+            reach = prepared ? Math.min(MAX_REACH, reach + 1) : 1;
             reader = current.reader;
         }
         previous.close();
-        skipped.close();
+        skipped.forEach(Opened::close);
         if (!prepared) {
             Stages.forward(Stages.call(open), reader);
         }
         return reader;
     }
 
-    /** Starts to open the next ledger, unless this was done already. {@link #reader} reports a failure. */
+    /** How many ledgers to prepare at most. It grows with each one that is used, so few are opened in vain. */
+    synchronized int reach() {
+        return reach;
+    }
+
+    /** Starts to open a later ledger, unless this was done already. {@link #reader} reports a failure. */
     void prepare(long ledger, Supplier<CompletableFuture<LedgerReader>> open) {
-        Opened previous;
         Opened opening;
         synchronized (this) {
-            if (closed || next.isOf(ledger) || current.isOf(ledger)) {
+            if (closed || next.containsKey(ledger) || current.isOf(ledger)) {
                 return;
             }
-            previous = next;
             opening = new Opened(ledger, new CompletableFuture<>());
-            next = opening;
+            next.put(ledger, opening);
         }
-        previous.close();
         Stages.forward(Stages.call(open), opening.reader);
     }
 
-    /** Closes a reader after a failure. The next read opens the ledger again, with its current metadata. */
+    /**
+     * Closes a reader after a failure. The next read opens the ledger again, with its current metadata. The prepared
+     * ones are closed too, because each could fail another attempt for a cause that has ended.
+     */
     void discard(CompletableFuture<LedgerReader> failed) {
         Opened discarded;
+        List<Opened> skipped;
         synchronized (this) {
             if (current.reader != failed) {
                 return;
             }
             discarded = current;
             current = Opened.NOTHING;
+            skipped = removeAll(next);
+            reach = 1;
         }
         discarded.close();
+        skipped.forEach(Opened::close);
     }
 
     /** Completes when the open readers are closed. Readers that are still opening are closed once they are open. */
     CompletableFuture<Void> close() {
         Opened last;
-        Opened skipped;
+        List<Opened> skipped;
         synchronized (this) {
             closed = true;
             last = current;
-            skipped = next;
+            skipped = removeAll(next);
             current = Opened.NOTHING;
-            next = Opened.NOTHING;
         }
-        CompletableFuture<Void> skippedClosed = skipped.close();
-        return last.close().thenCombine(skippedClosed, (one, other) -> null);
+        return CompletableFuture.allOf(Stream.concat(skipped.stream(), Stream.of(last))
+                .map(Opened::close)
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private static List<Opened> removeAll(Map<Long, Opened> prepared) {
+        List<Opened> removed = List.copyOf(prepared.values());
+        prepared.clear();
+        return removed;
     }
 }

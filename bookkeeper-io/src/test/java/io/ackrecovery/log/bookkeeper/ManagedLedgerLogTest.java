@@ -214,6 +214,24 @@ class ManagedLedgerLogTest {
     }
 
     @Test
+    void opensMoreShortLedgersInAdvanceAsItGoes() {
+        List<LogPosition> written = logs.write(name, 40, 2);
+        try (Writer writer = logs.writer(name)) {
+            AtomicInteger opens = new AtomicInteger();
+            PendingAckLog log = logs.over(writer, logs.counting(opens));
+
+            LogPosition next = log.first();
+            for (int read = 1; read <= 40; read++) {
+                LogBatch batch = Answers.of(log.read(next, 10, BYTES));
+                assertThat(Answers.positions(batch.entries())).isEqualTo(written.subList(2 * read - 2, 2 * read));
+                assertThat(opens).hasValue(Math.min(40, read + Math.min(read, 16)));
+                next = batch.next();
+            }
+            Answers.of(log.close());
+        }
+    }
+
+    @Test
     void respectsTheByteLimit() {
         logs.write(name, 1, 50);
         PendingAckLog log = logs.open(name);

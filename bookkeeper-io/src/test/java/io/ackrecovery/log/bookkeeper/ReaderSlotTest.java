@@ -131,6 +131,30 @@ class ReaderSlotTest {
     }
 
     @Test
+    void afterAFailureNoPreparedLedgerIsUsed() {
+        slot.prepare(ONE, () -> CompletableFuture.failedFuture(new IllegalStateException()));
+        slot.prepare(TWO, () -> CompletableFuture.failedFuture(new IllegalStateException()));
+        slot.prepare(3, () -> reader(first));
+
+        slot.discard(slot.reader(ONE, () -> reader(second)));
+
+        assertThat(first.isClosed()).isTrue();
+        assertThat(slot.reach()).isOne();
+        assertThat(Answers.of(slot.reader(TWO, () -> reader(second)))).isNotNull();
+    }
+
+    @Test
+    void closesThePreparedLedgersThatAreLeftOut() {
+        slot.prepare(ONE, () -> reader(first));
+        slot.prepare(TWO, () -> reader(second));
+
+        slot.reader(TWO, () -> reader(first));
+
+        assertThat(first.isClosed()).isTrue();
+        assertThat(second.isClosed()).isFalse();
+    }
+
+    @Test
     void closesAPreparedLedgerThatIsNotRead() {
         slot.prepare(TWO, () -> reader(second));
 
