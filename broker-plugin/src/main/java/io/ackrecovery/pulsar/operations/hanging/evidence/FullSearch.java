@@ -42,8 +42,8 @@ import java.util.stream.Stream;
  */
 final class FullSearch {
 
-    /** Most logs are short, and take a few round trips. The windows of the bookies limit the reads of long ones. */
-    private static final int AT_ONCE = 32;
+    /** Most logs are short, so the windows of the bookies do not limit them. More would delay the broker's own reads. */
+    private static final int AT_ONCE = 16;
 
     private static final int MAX_UNREADABLE = 100;
 

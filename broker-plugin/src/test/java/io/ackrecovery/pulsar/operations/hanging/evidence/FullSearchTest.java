@@ -47,9 +47,9 @@ class FullSearchTest {
     @Test
     void readsABoundedNumberOfLogsAtOnceAndReportsThemInOrder() {
         FullSearch search = start(40, List.of());
-        assertThat(reads).hasSize(32);
-        reads.get(31).complete(withMarker);
-        assertThat(reads).hasSize(33);
+        assertThat(reads).hasSize(16);
+        reads.get(15).complete(withMarker);
+        assertThat(reads).hasSize(17);
 
         IntStream.range(1, 40).forEach(index -> reads.get(index).complete(withMarker));
         assertThat(progress(search).facts()).doesNotContain("searched_all");
