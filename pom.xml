@@ -6,7 +6,7 @@
 
   <groupId>io.ackrecovery</groupId>
   <artifactId>ack-recovery</artifactId>
-  <version>1.7.0</version>
+  <version>2.0.0</version>
   <packaging>pom</packaging>
 
   <name>Ack Recovery</name>
@@ -36,7 +36,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Makes every jar byte for byte the same from the same sources. -->
-    <project.build.outputTimestamp>2027-01-04T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-05T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
 
     <pekko.version>1.7.0</pekko.version>
@@ -60,7 +60,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.5.38</logback.version>
     <protobuf.version>3.25.5</protobuf.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>2.18.13</jackson.version>
     <junit.version>5.14.5</junit.version>
