@@ -6,7 +6,6 @@ import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.internal.offload.TieredStorage;
-import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Offloaded;
 import io.ackrecovery.operations.advice.TieredStorageAdvice;
 import io.ackrecovery.operations.hanging.Fact;
 import io.ackrecovery.operations.survey.FoundLog;
@@ -21,6 +20,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -35,6 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads all topics and pending-ack logs of the Pulsar cluster for some transactions. Used once, on the thread of
@@ -65,8 +66,8 @@ final class FullSearch {
     /** Why the search is incomplete, apart from unreadable logs. */
     private final List<String> omitted = new ArrayList<>();
 
-    /** For the logs that have ledgers which the bookies have deleted, where those are. */
-    private final Map<String, String> tieredStorage = new HashMap<>();
+    /** The logs that could not be read without an offloader, and their tiered storage. */
+    private final Map<FoundLog, String> offloaded = new LinkedHashMap<>();
 
     private final CompletableFuture<Void> done = new CompletableFuture<>();
     private List<FoundLog> all = List.of();
@@ -111,19 +112,10 @@ final class FullSearch {
 
     /** Downloads come last and one at a time, because they share the few threads of an offloader with consumers. */
     private CompletableFuture<?> searchAll(StoredLogs onBookies) {
-        List<FoundLog> offloaded = new ArrayList<>();
-        return forEach(
-                        all,
-                        AT_ONCE,
-                        log -> needsOffloader(log, onBookies)
-                                .thenComposeAsync(
-                                        needsOffloader -> needsOffloader
-                                                ? CompletableFuture.runAsync(() -> offloaded.add(log), thread())
-                                                : search(log, onBookies),
-                                        thread()))
+        return forEach(all, AT_ONCE, log -> search(log, onBookies))
                 .thenComposeAsync(
                         none -> forEach(
-                                offloaded,
+                                List.copyOf(offloaded.keySet()),
                                 1,
                                 log -> unloaded.openWithOffloader(log)
                                         .exceptionally(reportedByTheRead -> onBookies)
@@ -143,39 +135,24 @@ final class FullSearch {
     }
 
     private CompletableFuture<Void> search(FoundLog log, StoredLogs storage) {
+        boolean isFirstRead = !offloaded.containsKey(log);
         return Stages.call(
                         () -> unloaded.trace(log, found.keySet(), reader -> read(storage, log, reader), this::onEntry))
-                .thenAcceptAsync(read -> onRead(log, read), thread())
                 .handleAsync(
-                        (none, failure) -> {
-                            if (failure != null) {
-                                onUnreadable(log, Causes.text(failure));
-                            }
-                            searched++;
+                        (read, failure) -> {
                             progressedAt = clocks.monotonic();
+                            boolean isReadAgain = isFirstRead && offloaded.containsKey(log);
+                            if (!isReadAgain) {
+                                searched++;
+                                if (failure == null) {
+                                    onRead(log, read);
+                                } else {
+                                    onUnreadable(log, Causes.text(failure));
+                                }
+                            }
                             return null;
                         },
                         thread());
-    }
-
-    /** Downloads cost time and money, so a topic without a sign of transactions gets no offloader. */
-    private CompletableFuture<Boolean> needsOffloader(FoundLog log, StoredLogs onBookies) {
-        return onBookies
-                .metadata()
-                .ledgers(LogKind.managedLedgerOf(log.name()))
-                .thenComposeAsync(
-                        ledgers -> {
-                            ledgers.stream()
-                                    .flatMap(ledger -> ledger.offloaded().stream())
-                                    .filter(Offloaded::only)
-                                    .findFirst()
-                                    .ifPresent(copy -> tieredStorage.put(log.name(), TieredStorage.nameOf(copy)));
-                            return tieredStorage.containsKey(log.name())
-                                    ? onBookies.mayHaveTransactions(log)
-                                    : CompletableFuture.completedFuture(false);
-                        },
-                        thread())
-                .exceptionally(reportedByTheRead -> false);
     }
 
     private static String describe(Throwable failure) {
@@ -186,22 +163,34 @@ final class FullSearch {
 
     /**
      * Reports damage without failing, so that the markers before it count. A topic without a sign of transactions is
-     * read too, because its snapshot may be lost, but its damage does not make the search incomplete.
+     * read too, because its snapshot may be lost, but its damage does not make the search incomplete. Nor does it
+     * get an offloader, because downloads cost time and money.
      */
     private CompletableFuture<Boolean> read(StoredLogs logs, FoundLog log, Predicate<LogEntry> reader) {
         return logs.readLast(log.name(), Long.MAX_VALUE, reader, () -> thread().execute(() -> onGap(log)))
                 .thenCompose(isWhole -> isReplayable(logs, log, isWhole))
-                .thenApply(isReplayable -> isReplayable ? Optional.<String>empty() : Optional.of(LOST))
-                .exceptionally(failure -> Optional.of(describe(failure)))
-                .thenCompose(damage -> damage.isEmpty()
-                        ? CompletableFuture.completedFuture(damage)
-                        : logs.mayHaveTransactions(log).thenApply(mayHave -> damage.filter(any -> mayHave)))
-                .thenApplyAsync(
-                        damage -> {
-                            damage.ifPresent(reason -> onUnreadable(log, reason));
-                            return damage.isEmpty();
-                        },
-                        thread());
+                .handle((isReplayable, failure) -> failure == null && isReplayable
+                        ? CompletableFuture.completedFuture(true)
+                        : logs.mayHaveTransactions(log)
+                                .thenApplyAsync(
+                                        mayHave -> {
+                                            if (mayHave) {
+                                                onDamage(log, failure);
+                                            }
+                                            return !mayHave;
+                                        },
+                                        thread()))
+                .thenCompose(isComplete -> isComplete);
+    }
+
+    /** @param failure null if entries are lost */
+    private void onDamage(FoundLog log, @Nullable Throwable failure) {
+        Optional<String> tiered = Optional.ofNullable(failure).flatMap(TieredStorage::of);
+        if (tiered.isPresent() && !offloaded.containsKey(log)) {
+            offloaded.put(log, tiered.get());
+        } else {
+            onUnreadable(log, failure == null ? LOST : describe(failure));
+        }
     }
 
     /**
@@ -285,7 +274,7 @@ final class FullSearch {
 
     private String noAnswerFrom(FoundLog log) {
         return "no answer from " + log.asTopic()
-                + Optional.ofNullable(tieredStorage.get(log.name()))
+                + Optional.ofNullable(offloaded.get(log))
                         .map(storage -> ", which has offloaded ledgers. "
                                 + new TieredStorageAdvice(storage).toRestore().text())
                         .orElse("");

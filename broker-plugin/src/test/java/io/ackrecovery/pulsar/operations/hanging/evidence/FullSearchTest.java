@@ -1,17 +1,19 @@
 package io.ackrecovery.pulsar.operations.hanging.evidence;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyLong;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.admin.hanging.SearchProgress;
+import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogKind;
-import io.ackrecovery.log.bookkeeper.StoredMetadata;
-import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
-import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Offloaded;
+import io.ackrecovery.log.LogRefused;
+import io.ackrecovery.log.internal.offload.TieredStorage;
 import io.ackrecovery.operations.hanging.Fact;
 import io.ackrecovery.operations.survey.FoundLog;
 import io.ackrecovery.operations.survey.StoredLogs;
@@ -24,11 +26,11 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -36,7 +38,6 @@ class FullSearchTest {
 
     private static final TxnId ID = new TxnId(0, 1);
 
-    private final StoredMetadata metadata = mock(StoredMetadata.class);
     private final UnloadedLogs.Read withMarker = mock(UnloadedLogs.Read.class);
 
     /** In the order in which they have begun. */
@@ -46,7 +47,7 @@ class FullSearchTest {
 
     @Test
     void readsABoundedNumberOfLogsAtOnceAndReportsThemInOrder() {
-        FullSearch search = start(40, List.of());
+        FullSearch search = start(40, false);
         assertThat(reads).hasSize(16);
         reads.get(15).complete(withMarker);
         assertThat(reads).hasSize(17);
@@ -63,7 +64,7 @@ class FullSearchTest {
 
     @Test
     void eachLogThatFailsOrHangsIsNamedAndMakesTheSearchIncomplete() {
-        FullSearch search = start(4, List.of());
+        FullSearch search = start(4, false);
         reads.get(3).completeExceptionally(new IOException("last"));
         reads.get(0).completeExceptionally(new IOException("first"));
         reads.get(2).complete(withMarker);
@@ -83,15 +84,14 @@ class FullSearchTest {
 
     @Test
     void readsOneLogAtATimeFromTieredStorage() {
-        Offloaded copy = new Offloaded(UUID.randomUUID(), Map.of(), true);
-        FullSearch search = start(2, List.of(new Ledger(1, 1, 1, 1, Optional.of(copy))));
+        FullSearch search = start(2, true);
 
         assertThat(reads).hasSize(1);
         reads.get(0).complete(withMarker);
         assertThat(progress(search).done()).isFalse();
         reads.get(1).complete(withMarker);
 
-        assertThat(progress(search).facts()).contains("searched_all");
+        assertThat(progress(search).facts()).containsExactlyInAnyOrder("commit_marker", "searched_all");
         assertThat(progress(search).searchedLogs()).isEqualTo(2);
     }
 
@@ -99,26 +99,40 @@ class FullSearchTest {
         return search.progress(ID, Duration.ZERO).join();
     }
 
-    private FullSearch start(int topics, List<Ledger> ledgersOfEach) {
+    private FullSearch start(int topics, boolean areOffloaded) {
         StoredLogs logs = mock(StoredLogs.class);
         when(logs.participants())
                 .thenReturn(completedFuture(IntStream.range(10, 10 + topics)
                         .mapToObj(name ->
                                 new FoundLog(LogKind.bufferOf("t/n/persistent/" + name), Optional.empty(), List.of()))
                         .toList()));
-        when(logs.metadata()).thenReturn(metadata);
         when(logs.mayHaveTransactions(any())).thenReturn(completedFuture(true));
-        when(metadata.ledgers(any())).thenReturn(completedFuture(ledgersOfEach));
+        when(logs.readLast(any(), anyLong(), any(), any()))
+                .thenReturn(
+                        areOffloaded
+                                ? failedFuture(
+                                        new LogRefused("no offloader", TieredStorage.cause("tiered-storage", null)))
+                                : completedFuture(true));
+        StoredLogs withOffloader = mock(StoredLogs.class);
+        when(withOffloader.readLast(any(), anyLong(), any(), any())).thenReturn(completedFuture(true));
         when(withMarker.facts(ID)).thenReturn(Set.of(Fact.COMMIT_MARKER));
+        UnloadedLogs.Read unfinished = mock(UnloadedLogs.Read.class);
+        when(unfinished.facts(ID)).thenReturn(Set.of(Fact.MESSAGES_OPEN));
         UnloadedLogs unloaded = mock(UnloadedLogs.class);
         when(unloaded.calls()).thenReturn(new PulsarCalls(Runnable::run, Duration.ofSeconds(10)));
         when(unloaded.canDecodeTopics()).thenReturn(true);
         when(unloaded.open()).thenReturn(completedFuture(logs));
-        when(unloaded.openWithOffloader(any())).thenReturn(completedFuture(logs));
-        when(unloaded.trace(any(), any(), any(), any())).thenAnswer(call -> {
-            reads.add(new CompletableFuture<>());
-            return reads.get(reads.size() - 1);
-        });
+        when(unloaded.openWithOffloader(any())).thenReturn(completedFuture(withOffloader));
+        when(unloaded.trace(any(), any(), any(), any()))
+                .thenAnswer(call -> call.<Function<Predicate<LogEntry>, CompletableFuture<Boolean>>>getArgument(2)
+                        .apply(entry -> true)
+                        .thenCompose(isComplete -> {
+                            if (!isComplete) {
+                                return completedFuture(unfinished);
+                            }
+                            reads.add(new CompletableFuture<>());
+                            return reads.get(reads.size() - 1);
+                        }));
         return new FullSearch(unloaded, new Clocks(InstantSource.system(), () -> nanos), Set.of(ID)).start();
     }
 }
