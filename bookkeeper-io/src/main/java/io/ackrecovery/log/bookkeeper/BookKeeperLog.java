@@ -94,7 +94,7 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
         this.abandoned = Set.copyOf(abandoned);
         setBounds(chain, markDelete);
         lane = opener.lane(chain.log(), chain.bytes(first));
-        account = opener.batches().budget().newAccount(lane.priority(), this::releaseOffloaded);
+        account = opener.batches().budget().newAccount(lane.priority(), () -> replaceOffloaded(null));
     }
 
     /** Lets the log consist of these ledgers, after this position. No read may be outstanding. */
@@ -446,9 +446,10 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
         Optional.ofNullable(offloaded.getAndSet(next)).ifPresent(OffloadedLedger::close);
     }
 
-    /** To be called when a replay has read all that it needs, so that an idle log keeps no entries. */
-    final void releaseOffloaded() {
+    /** To be called when a replay has read all that it needs, so that an idle log keeps no entries or unread ledgers. */
+    final void releaseUnread() {
         replaceOffloaded(null);
+        slot.dropPrepared();
     }
 
     private CompletableFuture<LogBatch> readEntries(
@@ -507,8 +508,9 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
     private void openInAdvance(LogPosition from) {
         long entries = 0;
         for (int left = slot.reach(); left > 0 && entries < ReadLoop.ENTRIES; left--) {
-            Ledger next = chain.ledger(from.ledgerId());
-            if (next == null || next.entries() <= 0 || offloadedCopy(next).isPresent()) {
+            LogPosition start = nextNeeded(from);
+            Ledger next = start.isAfter(chain.end()) ? null : chain.ledger(start.ledgerId());
+            if (next == null || offloadedCopy(next).isPresent()) {
                 return;
             }
             slot.prepare(next.id(), () -> opener.open(next, lane));

@@ -192,7 +192,7 @@ public final class ManagedLedgerLog extends BookKeeperLog {
      */
     @Override
     public CompletionStage<Void> confirmOwned() {
-        releaseOffloaded();
+        releaseUnread();
         return whileOpen("confirm its ownership", topicStart == null ? this::confirmReplayed : parts::confirmOpen);
     }
 

@@ -330,7 +330,7 @@ public final class ReadOnlyLogs implements PendingAckLogs {
         /** A reader does not own the log, so there is nothing to confirm. */
         @Override
         public CompletionStage<Void> confirmOwned() {
-            releaseOffloaded();
+            releaseUnread();
             return whileOpen("confirm its ownership", () -> CompletableFuture.completedFuture(null));
         }
 

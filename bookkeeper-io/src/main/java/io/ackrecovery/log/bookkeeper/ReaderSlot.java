@@ -101,17 +101,23 @@ final class ReaderSlot {
      */
     void discard(CompletableFuture<LedgerReader> failed) {
         Opened discarded;
-        List<Opened> skipped;
         synchronized (this) {
             if (current.reader != failed) {
                 return;
             }
             discarded = current;
             current = Opened.NOTHING;
+        }
+        discarded.close();
+        dropPrepared();
+    }
+
+    void dropPrepared() {
+        List<Opened> skipped;
+        synchronized (this) {
             skipped = removeAll(next);
             reach = 1;
         }
-        discarded.close();
         skipped.forEach(Opened::close);
     }
 

@@ -232,6 +232,23 @@ class ManagedLedgerLogTest {
     }
 
     @Test
+    void opensNoLedgerInAdvanceWhoseEntriesAreDeleted() throws Exception {
+        List<LogPosition> written = logs.write(name, 20, 1);
+        try (Writer writer = logs.writer(name)) {
+            for (int odd = 1; odd < 20; odd += 2) {
+                writer.delete(written.get(odd));
+            }
+            AtomicInteger opens = new AtomicInteger();
+            PendingAckLog log = logs.over(writer, logs.counting(opens));
+
+            assertThat(Answers.readAll(log)).hasSize(10);
+
+            assertThat(opens).hasValue(10);
+            Answers.of(log.close());
+        }
+    }
+
+    @Test
     void respectsTheByteLimit() {
         logs.write(name, 1, 50);
         PendingAckLog log = logs.open(name);
