@@ -26,6 +26,7 @@ import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.PositionFactory;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
+import org.apache.pulsar.broker.transaction.pendingack.PendingAckHandle;
 import org.apache.pulsar.broker.transaction.pendingack.TransactionPendingAckStoreProvider;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleDisabled;
 import org.apache.pulsar.client.api.transaction.TxnID;
@@ -200,16 +201,20 @@ final class LongReplayBenchmark implements Sides.Workload {
 
     private PendingAckLog replayOf(PersistentTopic topic, ClientLog log) throws Exception {
         PersistentSubscription subscription = broker.subscription(topic.getName());
-        subscription.getPendingAckHandle().closeAsync().get(1, TimeUnit.MINUTES);
+        PendingAckHandle own = subscription.getPendingAckHandle();
+        RealLog.install(subscription, new PendingAckHandleDisabled());
+        own.closeAsync().get(1, TimeUnit.MINUTES);
         return new PendingAckLog(log.ledgers(), with -> {
-            // A subscription whose own handle is closed counts as unloaded.
-            RealLog.install(subscription, new PendingAckHandleDisabled());
-            try (Loading loading = new BenchmarkBroker(topic)
-                    .begin(with, List.of(new BrokerLog(subscription, log.entries(), log.ledgers())))) {
+            Loading loading = new BenchmarkBroker(topic)
+                    .begin(with, List.of(new BrokerLog(subscription, log.entries(), log.ledgers())));
+            try {
                 RealLog.install(subscription, loading.handles().get(0));
                 double seconds = loading.untilReplayed(TimeUnit.MINUTES.toSeconds(10));
                 requireOneOpen(loading.handles().get(0).getStats(false).ongoingTxnSize);
                 return seconds;
+            } finally {
+                RealLog.install(subscription, new PendingAckHandleDisabled());
+                loading.close();
             }
         });
     }

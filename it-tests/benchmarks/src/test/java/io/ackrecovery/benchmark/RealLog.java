@@ -107,7 +107,8 @@ final class RealLog {
             check("acknowledged", acknowledged(), 0, false);
         }
         PendingAckHandle unused = log.subscription().getPendingAckHandle();
-        try (Loading loading = broker.begin(provider, List.of(log))) {
+        Loading loading = broker.begin(provider, List.of(log));
+        try {
             PendingAckHandleImpl handle = loading.handles().get(0);
             install(log.subscription(), handle);
             double seconds = loading.untilReplayed(TIMEOUT_SECONDS);
@@ -117,10 +118,14 @@ final class RealLog {
             return seconds;
         } finally {
             install(log.subscription(), unused);
+            loading.close();
         }
     }
 
-    /** A commit releases its entries only in the subscription's own handle. */
+    /**
+     * A commit releases its entries only in the subscription's own handle. Replace a handle before you close it, or the
+     * plug-in can take that for a failed deletion, and reload the subscription.
+     */
     static void install(PersistentSubscription subscription, PendingAckHandle handle)
             throws ReflectiveOperationException {
         Interception.setField(PersistentSubscription.class, "pendingAckHandle", subscription, handle);
