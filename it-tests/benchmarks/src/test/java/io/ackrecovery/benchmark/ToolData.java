@@ -119,7 +119,11 @@ final class ToolData {
         List<Position> messages = writeTopic(topic, 2 * count + 1, List.of(SUBSCRIPTION));
         List<TxnId> transactions = new ArrayList<>();
         List<byte[]> entries = new ArrayList<>();
-        // The first message stays unacknowledged, so that the log is not trimmed.
+        // The first message stays unacknowledged, so that the log is not trimmed. The first transaction passes Pulsar's
+        // handle, which on 5.0 would forget a late acknowledgement.
+        TxnId aborted = new TxnId(0, nextNumber++);
+        entries.add(ack(aborted, messages.get(0)));
+        entries.add(PendingAckRecordFormat.encode(new PendingAckRecord.Abort(aborted, AckType.INDIVIDUAL)));
         for (int i = 0; i < count; i++) {
             TxnId transaction = new TxnId(0, nextNumber++);
             transactions.add(transaction);
