@@ -1,12 +1,12 @@
 package io.ackrecovery.log.bookkeeper;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.apache.bookkeeper.mledger.ManagedLedgerException.CursorAlreadyClosedException;
 
 /**
@@ -77,7 +77,7 @@ final class ReaderSlot {
         return reader;
     }
 
-    /** How many ledgers to prepare at most. It grows with each one that is used, so few are opened in vain. */
+    /** How many ledgers to open in advance. Grows by one for each that is read, which limits unused opens. */
     synchronized int reach() {
         return reach;
     }
@@ -123,17 +123,14 @@ final class ReaderSlot {
 
     /** Completes when the open readers are closed. Readers that are still opening are closed once they are open. */
     CompletableFuture<Void> close() {
-        Opened last;
-        List<Opened> skipped;
+        List<Supplier<CompletableFuture<Void>>> closing = new ArrayList<>();
         synchronized (this) {
             closed = true;
-            last = current;
-            skipped = removeAll(next);
+            removeAll(next).forEach(skipped -> closing.add(skipped::close));
+            closing.add(current::close);
             current = Opened.NOTHING;
         }
-        return CompletableFuture.allOf(Stream.concat(skipped.stream(), Stream.of(last))
-                .map(Opened::close)
-                .toArray(CompletableFuture<?>[]::new));
+        return Stages.all(closing);
     }
 
     private static List<Opened> removeAll(Map<Long, Opened> prepared) {
