@@ -63,7 +63,9 @@ final class ReaderSlot {
                 return current.reader;
             }
             previous = current;
-            prepared = next.containsKey(ledger);
+            // The cause of an earlier failure may have ended.
+            Opened early = next.get(ledger);
+            prepared = early != null && !early.reader.isCompletedExceptionally();
             skipped = removeAll(prepared ? next.headMap(ledger) : next);
             current = prepared ? next.remove(ledger) : new Opened(ledger, new CompletableFuture<>());
             reach = prepared ? Math.min(MAX_REACH, reach + 1) : 1;
@@ -82,7 +84,7 @@ final class ReaderSlot {
         return reach;
     }
 
-    /** Starts to open a later ledger, unless this was done already. {@link #reader} reports a failure. */
+    /** Starts to open a later ledger, unless this was done already. If that fails, {@link #reader} opens it again. */
     void prepare(long ledger, Supplier<CompletableFuture<LedgerReader>> open) {
         Opened opening;
         synchronized (this) {

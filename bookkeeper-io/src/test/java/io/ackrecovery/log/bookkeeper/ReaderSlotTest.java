@@ -120,23 +120,27 @@ class ReaderSlotTest {
     }
 
     @Test
-    void aFailedPreparationFailsTheNextReadOnly() {
+    void aFailedPreparationIsOpenedAgain() {
         slot.prepare(TWO, () -> CompletableFuture.failedFuture(new IllegalStateException()));
-
-        CompletableFuture<LedgerReader> failed = slot.reader(TWO, () -> reader(second));
-        assertThat(failed).isCompletedExceptionally();
-        slot.discard(failed);
+        slot.prepare(3, () -> reader(first));
 
         assertThat(slot.reader(TWO, () -> reader(second))).isCompleted();
+
+        assertThat(second.isClosed()).isFalse();
+        assertThat(first.isClosed()).isTrue();
+        assertThat(slot.reach()).isOne();
     }
 
     @Test
     void afterAFailureNoPreparedLedgerIsUsed() {
-        slot.prepare(ONE, () -> CompletableFuture.failedFuture(new IllegalStateException()));
-        slot.prepare(TWO, () -> CompletableFuture.failedFuture(new IllegalStateException()));
-        slot.prepare(3, () -> reader(first));
+        CompletableFuture<LedgerReader> opening = new CompletableFuture<>();
+        slot.prepare(ONE, () -> opening);
+        slot.prepare(TWO, () -> reader(first));
+        CompletableFuture<LedgerReader> failed = slot.reader(ONE, () -> reader(second));
+        opening.completeExceptionally(new IllegalStateException());
+        assertThat(failed).isCompletedExceptionally();
 
-        slot.discard(slot.reader(ONE, () -> reader(second)));
+        slot.discard(failed);
 
         assertThat(first.isClosed()).isTrue();
         assertThat(slot.reach()).isOne();
