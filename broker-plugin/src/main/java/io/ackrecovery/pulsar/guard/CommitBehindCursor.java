@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.guard;
 import io.ackrecovery.pulsar.logs.Cursors;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.commons.lang3.tuple.Pair;
@@ -14,14 +15,18 @@ import org.apache.pulsar.common.api.proto.CommandAck.AckType;
  * after an expiry. The transaction never ends, and keeps out all others. This moves its acknowledgement there.
  */
 final class CommitBehindCursor extends AppendGuard {
+    private final Predicate<TxnID> appliesTo;
 
-    CommitBehindCursor(Appends next, GuardedSubscription subscription) {
+    CommitBehindCursor(Appends next, GuardedSubscription subscription, Predicate<TxnID> appliesTo) {
         super(next, subscription);
+        this.appliesTo = appliesTo;
     }
 
     @Override
     public CompletableFuture<Void> commit(TxnID txn, AckType type) {
-        return type == AckType.Cumulative ? next.commit(txn, type).thenRun(() -> catchUp(txn)) : next.commit(txn, type);
+        return type == AckType.Cumulative && appliesTo.test(txn)
+                ? next.commit(txn, type).thenRun(() -> catchUp(txn))
+                : next.commit(txn, type);
     }
 
     private void catchUp(TxnID txn) {

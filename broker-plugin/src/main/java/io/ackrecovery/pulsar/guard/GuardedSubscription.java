@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.commons.lang3.tuple.Pair;
@@ -71,7 +72,7 @@ public record GuardedSubscription(
         PulsarService broker = owner.getTopic().getBrokerService().getPulsar();
         Appends appends = new LeftoverParts(unguarded, this, repairsSeek);
         if (settings.isOn(Guard.COMMIT_BEHIND_CURSOR)) {
-            appends = new CommitBehindCursor(appends, this);
+            appends = new CommitBehindCursor(appends, this, txn -> true);
         }
         if (settings.isOn(Guard.LOGGED_REFUSAL)) {
             appends = new LoggedRefusal(appends, this);
@@ -91,6 +92,16 @@ public record GuardedSubscription(
         appends = keepAcks(appends);
         // Must be last: the handle has to add its callback to this guard's future.
         return settings.isOn(Guard.ABORT_DEADLOCK) ? new AbortDeadlock(appends, this) : appends;
+    }
+
+    /**
+     * What remains of {@link CommitBehindCursor} if it is off. Pulsar's replay can drop or widen an open cumulative
+     * acknowledgement, and its commit then succeeds. Ours restores it exactly, so that commit needs the correction.
+     *
+     * @param isRestored whether the replay has restored a cumulative acknowledgement of this transaction
+     */
+    public Appends commitRestored(Appends next, GuardSettings settings, Predicate<TxnID> isRestored) {
+        return settings.isOn(Guard.COMMIT_BEHIND_CURSOR) ? next : new CommitBehindCursor(next, this, isRestored);
     }
 
     /** Also for a broker without guards. It comes before them, so that none takes a withheld abort for an abort. */

@@ -20,10 +20,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.commons.lang3.tuple.MutablePair;
+import org.apache.commons.lang3.tuple.Pair;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.broker.transaction.pendingack.impl.MLPendingAckReplyCallBack;
@@ -32,6 +34,7 @@ import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.CommandAck.AckType;
 import org.apache.pulsar.transaction.coordinator.impl.TxnLogBufferedWriterConfig;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Pulsar's own pending-ack store, except that an actor replays its log. Appends are refused until then. Afterwards they
@@ -48,6 +51,9 @@ final class ActorPendingAckStore extends MLPendingAckStore {
     private volatile CheckpointedLog checkpoints;
 
     private volatile Appends guarded;
+
+    /** The transaction whose cumulative acknowledgement was open at the end of the replay. */
+    private volatile @Nullable TxnID restoredHolder;
 
     /** A handle that has failed still runs the requests that have waited, and a closed one still commits, although it knows only a part of the log. */
     private volatile boolean isReplayed;
@@ -126,21 +132,25 @@ final class ActorPendingAckStore extends MLPendingAckStore {
         MixedAcks mixed = new MixedAcks(handle, load.log());
         GuardedSubscription subscription =
                 new GuardedSubscription(load.subscription().subscription(), handle, executor, load.log());
+        Predicate<TxnID> isRestored = txn -> txn.equals(restoredHolder);
         if (load.settings().replayOnly()) {
-            return subscription.keepAcks(new Writes(mixed, UnaryOperator.identity()));
+            return subscription.keepAcks(
+                    subscription.commitRestored(new Writes(mixed, UnaryOperator.identity()), settings, isRestored));
         }
         HandleCallbacks callbacks = new HandleCallbacks(executor, () -> {
             BypassedGuards.report(load.subscription().broker(), settings);
             load.endCheckpoints();
         });
-        Writes writes = new Writes(mixed, callbacks::deliver);
+        Appends writes = subscription.commitRestored(new Writes(mixed, callbacks::deliver), settings, isRestored);
         return callbacks.inFrontOf(
                 subscription.guard(writes, settings, Ticker.system(), checkpoints::repairsSeek),
                 subscription.keepAcks(writes));
     }
 
     /** The replay has succeeded. */
-    void continueFrom(HandleTarget replayed) {
+    void continueFrom(HandleTarget replayed, PendingAckHandleImpl handle) {
+        Pair<TxnID, Position> cumulative = StockInternals.cumulativeAck(handle);
+        restoredHolder = cumulative == null ? null : cumulative.getKey();
         checkpoints.replayed(replayed.takeHighestBatches());
         trimming.continueFrom(replayed);
         isReplayed = true;

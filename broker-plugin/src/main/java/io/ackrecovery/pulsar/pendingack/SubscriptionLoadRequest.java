@@ -220,7 +220,7 @@ final class SubscriptionLoadRequest implements LoadRequest {
                     if (settings().guards().isOn(Guard.LATE_ACK)) {
                         ReplayedHandle.passAborts(replay.handle());
                     }
-                    opened.store.continueFrom(target);
+                    opened.store.continueFrom(target, replay.handle());
                     recovery.checkpoints().add(opened.store.checkpoints());
                     if (isClosing) {
                         endCheckpoints();

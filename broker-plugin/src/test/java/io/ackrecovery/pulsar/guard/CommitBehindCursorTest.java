@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.guard;
 
 import static io.ackrecovery.pulsar.guard.FakeSubscription.FIRST;
+import static io.ackrecovery.pulsar.guard.FakeSubscription.SECOND;
 import static io.ackrecovery.pulsar.guard.FakeSubscription.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class CommitBehindCursorTest {
 
     private final FakeSubscription log = new FakeSubscription();
-    private final Appends guard = new CommitBehindCursor(log, log.guarded);
+    private final Appends guard = new CommitBehindCursor(log, log.guarded, FIRST::equals);
 
     @Test
     void movesAPassedAcknowledgementAfterItsCommitIsWritten() {
@@ -21,6 +22,16 @@ class CommitBehindCursorTest {
         log.stored.complete(null);
 
         assertThat(log.held.getValue()).isEqualTo(entry(5));
+    }
+
+    @Test
+    void leavesATransactionToWhichItDoesNotApply() {
+        log.hold(SECOND, 3);
+        log.stored.complete(null);
+
+        guard.commit(SECOND, AckType.Cumulative);
+
+        assertThat(log.held.getValue()).isEqualTo(entry(3));
     }
 
     @Test

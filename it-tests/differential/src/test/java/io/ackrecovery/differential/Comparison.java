@@ -22,12 +22,7 @@ record Comparison(Sequence sequence, List<Answer> stock, List<Answer> ours) impl
      * @param excuses those that account for it despite the plug-in's corrections
      */
     private record Finding(
-            int index,
-            Deviation deviation,
-            Set<Defect> causes,
-            Set<Defect> excuses,
-            Messages cancelling,
-            boolean endsAlteredHolder) {}
+            int index, Deviation deviation, Set<Defect> causes, Set<Defect> excuses, Messages cancelling) {}
 
     @Override
     public Verdict verdict() {
@@ -71,8 +66,7 @@ record Comparison(Sequence sequence, List<Answer> stock, List<Answer> ours) impl
                         deviation,
                         exposure.explain(operations.get(i), answers.get(i), deviation),
                         corrected.explain(operations.get(i), answers.get(i), deviation),
-                        exposure.cancelling(deviation.symptom()),
-                        exposure.hasEndedAlteredHolder()));
+                        exposure.cancelling(deviation.symptom())));
             }
             model.apply(operations.get(i), answers.get(i));
         }
@@ -97,9 +91,7 @@ record Comparison(Sequence sequence, List<Answer> stock, List<Answer> ours) impl
                         other.index() == finding.index() && other.deviation().equals(finding.deviation()))) {
             return false;
         }
-        if (isOffsetInBacklog(finding, ofStock)
-                || isRefusedForLostMessage(finding)
-                || finding.endsAlteredHolder() && finding.causes().contains(Defect.COMMIT_BEHIND_CURSOR_FAILS)) {
+        if (isOffsetInBacklog(finding, ofStock) || isRefusedForLostMessage(finding)) {
             return false;
         }
         Messages wrong = Messages.union(ofStock.stream()

@@ -123,7 +123,7 @@ class ComparisonTest {
     }
 
     @Test
-    void aCommitBehindTheCursorIsExcusedOnlyWithoutItsGuard() {
+    void aCommitBehindTheCursorIsExcusedOnlyWithoutItsGuardAndWithoutAReplay() {
         Answer failed = new Failed("MarkDeletingMarkedPosition");
         Operation clear = new Operation.ClearBacklog(0);
         Sequence passed = sequence(new TxnAckUpTo(1, 0), clear, COMMIT);
@@ -132,9 +132,8 @@ class ComparisonTest {
         assertFails(ofBoth(passed, failed), Kind.UNCORRECTED_DEFECT);
         assertThat(ofBoth(with(Settings.REPLAY_ONLY, passed), failed)).isInstanceOf(KnownDefects.class);
         assertFails(verdict(with(Settings.REPLAY_ONLY, passed), Answer.DONE, failed), Kind.WORSE_THAN_STOCK);
-        assertFails(verdict(lostByStock, Answer.DONE, failed), Kind.UNCORRECTED_DEFECT);
-        assertThat(verdict(with(Settings.REPLAY_ONLY, lostByStock), Answer.DONE, failed))
-                .isInstanceOf(KnownDefects.class);
+        assertFails(verdict(with(Settings.REPLAY_ONLY, lostByStock), Answer.DONE, failed), Kind.WORSE_THAN_STOCK);
+        assertFails(ofBoth(with(Settings.REPLAY_ONLY, lostByStock), failed), Kind.UNCORRECTED_DEFECT);
     }
 
     @Test

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -44,6 +45,8 @@ final class Exposure {
     private final List<Request> open = new ArrayList<>();
     private final List<Request> committed = new ArrayList<>();
     private final List<Messages> refused = new ArrayList<>();
+    /** The transactions with a cumulative acknowledgement that no replay has restored. */
+    private final Set<Integer> holdersSinceLoad = new HashSet<>();
     /** Whether the cursor may have lost the reason for a refusal. */
     private boolean movedBack;
 
@@ -60,7 +63,6 @@ final class Exposure {
     private boolean repeatsOpenAcks;
 
     private boolean hasReturnedToStock;
-    private boolean hasEndedAlteredHolder;
     private int commitsBeforeReturn;
     private Messages refusedBeforeReturn = Messages.NONE;
     private Messages refusedAfterReturn = Messages.NONE;
@@ -87,8 +89,9 @@ final class Exposure {
 
     /** The defects that together account for the whole deviation, or none. */
     Set<Defect> explain(Operation operation, Answer answer, Deviation deviation) {
-        if (operation instanceof End && answer instanceof Failed failed && failed.isBehindCursor()) {
-            return corrections.guards() ? Set.of() : Set.of(Defect.COMMIT_BEHIND_CURSOR_FAILS);
+        if (operation instanceof End end && answer instanceof Failed failed && failed.isBehindCursor()) {
+            boolean isRestored = corrections.replay() && !holdersSinceLoad.contains(end.transaction());
+            return corrections.guards() || isRestored ? Set.of() : Set.of(Defect.COMMIT_BEHIND_CURSOR_FAILS);
         }
         Set<Defect> causes = EnumSet.noneOf(Defect.class);
         Messages explained = Messages.NONE;
@@ -132,14 +135,6 @@ final class Exposure {
     /** Stock's replay leaves a seek alone, only because it drops a list that the optional {@code open-acks} has saved. */
     private Messages droppedBeforeSeek() {
         return repeated.within(to(Defect.REPLAY_UNDOES_SEEK));
-    }
-
-    /**
-     * Whether stock's replay may have lost or widened a cumulative acknowledgement of the transaction that has just
-     * ended. Its commit then cannot fail behind the cursor.
-     */
-    boolean hasEndedAlteredHolder() {
-        return hasEndedAlteredHolder;
     }
 
     /**
@@ -248,6 +243,7 @@ final class Exposure {
             }
         } else {
             open.add(new Request(ack.transaction(), covered, true));
+            holdersSinceLoad.add(ack.transaction());
             if (covered.intersects(refusedCumulatively)) {
                 heldAfterRefusal = heldAfterRefusal.plus(covered);
             }
@@ -264,10 +260,6 @@ final class Exposure {
                 .filter(request -> request.transaction() == end.transaction())
                 .toList();
         open.removeAll(ended);
-        Messages altered = toAny(Defect::isOnlyInStockReplay).plus(to(Defect.REPLAY_DROPS_RECORD));
-        hasEndedAlteredHolder = ended.stream()
-                .anyMatch(request -> request.cumulative()
-                        && topic.entryOf(request.messages().last()).intersects(altered));
         for (Request request : ended) {
             if (!request.cumulative()
                     && heldCumulatively.intersects(
@@ -338,6 +330,7 @@ final class Exposure {
 
     private void onReload(Reload reload) {
         lastReload = reload;
+        holdersSinceLoad.clear();
         if (sequence.settings().repeatsOpenAcks() && !hasReturnedToStock && !(reload instanceof Kill)) {
             repeated = repeated.plus(messagesOf(open.stream().filter(this::meetsOtherAck)));
         }

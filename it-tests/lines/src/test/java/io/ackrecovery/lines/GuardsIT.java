@@ -1,5 +1,6 @@
 package io.ackrecovery.lines;
 
+import static io.ackrecovery.it.support.DirectSubscription.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.it.support.BrokerCluster;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A broker has exactly the defects whose guards are off. If stock lacks one, Pulsar has fixed it. */
@@ -124,6 +126,46 @@ class GuardsIT {
 
         assertDefects(
                 half + "-", BrokerCluster.OURS, Map.of("ackRecoveryBrokerDisabledGuards", String.join(",", off)), off);
+    }
+
+    @Test
+    @Tag("control")
+    void aStockBrokerCommitsAnAcknowledgementThatItsReplayHasAltered() throws Exception {
+        assertCommitsAfterReplay("stock", BrokerCluster.STOCK, Map.of());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ackRecoveryBrokerReplayOnly, true", "ackRecoveryBrokerDisabledGuards, commit-behind-cursor"})
+    void aRestoredAcknowledgementCommitsBehindTheCursorWithoutTheGuard(String setting, String value) throws Exception {
+        assertCommitsAfterReplay(setting, BrokerCluster.OURS, Map.of(setting, value));
+    }
+
+    /** A stock replay drops the first acknowledgement at the abort of another transaction, and widens the second. */
+    private static void assertCommitsAfterReplay(String name, String provider, Map<String, String> settings)
+            throws Exception {
+        try (RunningBroker broker =
+                cluster.run(provider, conf -> conf.getProperties().putAll(settings))) {
+            DirectSubscription dropped = new DirectSubscription(broker, name + "-dropped", 5, 1);
+            TxnID holder = dropped.begin();
+            await(dropped.requestUpTo(holder, 1));
+            dropped.abort(dropped.begin());
+            assertCommitsBehindCursor(dropped, holder);
+
+            DirectSubscription widened = new DirectSubscription(broker, name + "-widened", 6, 3);
+            holder = widened.begin();
+            await(widened.subscription().transactionCumulativeAcknowledge(holder, List.of(widened.part(0, 2))));
+            assertCommitsBehindCursor(widened, holder);
+        }
+    }
+
+    private static void assertCommitsBehindCursor(DirectSubscription orders, TxnID holder) throws Exception {
+        orders.reload();
+        orders.subscription().getCursor().markDelete(orders.entry(2));
+
+        orders.commit(holder);
+
+        assertThat(orders.subscription().getCursor().getMarkDeletedPosition()).isEqualTo(orders.entry(2));
+        await(orders.requestUpTo(orders.begin(), 4));
     }
 
     private static boolean isInThisRelease(String defect) {
