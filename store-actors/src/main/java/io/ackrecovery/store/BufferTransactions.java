@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -26,6 +27,7 @@ import java.util.function.Predicate;
 public final class BufferTransactions implements RecordHandler<MessageRecord> {
 
     private final Predicate<TxnId> isAborted;
+    private final BooleanSupplier ignoresKafka;
     private final Map<TxnId, LogPosition> open = new LinkedHashMap<>();
     private final Map<TxnId, LogPosition> aborted = new LinkedHashMap<>();
     private final List<LogGap> gaps = new ArrayList<>();
@@ -34,12 +36,19 @@ public final class BufferTransactions implements RecordHandler<MessageRecord> {
 
     /** @param isAborted whether the transaction was aborted before the first message, according to the snapshot of the buffer */
     public BufferTransactions(Predicate<TxnId> isAborted) {
+        this(isAborted, () -> false);
+    }
+
+    /** @param ignoresKafka whether to ignore the transactions of Kafka protocol handlers; asked for each entry */
+    public BufferTransactions(Predicate<TxnId> isAborted, BooleanSupplier ignoresKafka) {
         this.isAborted = isAborted;
+        this.ignoresKafka = ignoresKafka;
     }
 
     @Override
     public Decoder<MessageRecord> decoder() {
-        return new MessageRecordReader()::read;
+        MessageRecordReader reader = new MessageRecordReader();
+        return entry -> reader.read(entry, ignoresKafka.getAsBoolean());
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.ackrecovery.log.bookkeeper.ManagedLedgerLog;
 import io.ackrecovery.log.bookkeeper.Positions;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import io.ackrecovery.pulsar.buffer.BufferStart.Source;
+import io.ackrecovery.pulsar.compat.Provider;
 import io.ackrecovery.pulsar.logs.BrokerLog;
 import io.ackrecovery.pulsar.logs.LoadRequest;
 import io.ackrecovery.pulsar.logs.LoadRequest.LogOpener;
@@ -86,8 +87,15 @@ final class BufferLoadRequest implements LoadRequest {
         from.ifPresent(this::follow);
         log = LogKind.bufferOf(TopicName.get(topic.getName()).getPersistenceNamingEncoding());
         calls = supervision.newCalls(log);
-        transactions =
-                new BufferTransactions(transaction -> recovery.checkAbortedTransaction(TxnIds.toPulsar(transaction)));
+        boolean hasKafka =
+                Provider.hasKafka(topic.getBrokerService().getPulsar().getConfiguration());
+        // Pulsar sees a Kafka transaction only in a replay from a snapshot. In a whole read, one abort would hide all
+        // that
+        // its producer commits, and an open transaction would hold back the topic, because its marker bypasses the
+        // buffer.
+        transactions = new BufferTransactions(
+                transaction -> recovery.checkAbortedTransaction(TxnIds.toPulsar(transaction)),
+                () -> hasKafka && snapshot().isEmpty());
     }
 
     void start() {

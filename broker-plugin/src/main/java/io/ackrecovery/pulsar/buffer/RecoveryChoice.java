@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Leaves a topic to Pulsar's own replay and snapshots, on a broker with a Kafka protocol handler. A Kafka producer has
  * one transaction id for all its transactions. If we read a topic whole for lack of a snapshot, one abort would hide all
- * that the producer has committed.
+ * that the producer has committed, unless we recognize the entries of its handler.
  *
  * <p>A topic with stored skips, losses or a discarded snapshot keeps our recovery, because Pulsar's would deliver its
  * aborted messages. The constructor of a topic cannot wait for that metadata, so the recovery begins with the choice.

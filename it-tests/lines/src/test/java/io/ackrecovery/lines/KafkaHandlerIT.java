@@ -24,10 +24,10 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.transaction.Transaction;
+import org.apache.pulsar.common.api.proto.MarkerType;
 import org.apache.pulsar.common.api.proto.MessageMetadata;
 import org.apache.pulsar.common.naming.TopicName;
 import org.apache.pulsar.common.protocol.Commands;
-import org.apache.pulsar.common.protocol.Markers;
 import org.apache.pulsar.common.util.Codec;
 import org.apache.pulsar.metadata.api.MetadataStore;
 import org.junit.jupiter.api.AfterAll;
@@ -117,6 +117,56 @@ class KafkaHandlerIT {
             broker.unload(topic);
             assertThat(delivered(topic)).startsWith(delivered.toArray(Integer[]::new));
         });
+    }
+
+    @Test
+    void aWholeReadTreatsKafkaTransactionsAsAStockBrokerDoes() throws Exception {
+        String stock = namespace.topic("stock");
+        String ours = namespace.topic("ours");
+        for (String topic : List.of(stock, ours)) {
+            broker.client().subscribe(topic).close();
+            transact(topic, 0, false);
+            broker.broker().getAdminClient().topics().skipAllMessages(topic, TransactionClient.SUBSCRIPTION);
+            Transaction aborted = broker.client().begin();
+            broker.client().produce(topic, aborted, SnapshotNamespace.ABORTED, 1);
+            TransactionClient.abort(aborted);
+            transact(topic, 1, true);
+            send(topic, 2);
+            broker.unload(topic);
+            storeLosses(topic, "1\nsnapshot-discarded");
+        }
+        broker.broker().getAdminClient().topics().delete(namespace.topic("__transaction_buffer_snapshot"), true);
+        restart();
+
+        broker.withStockBuffers(() -> assertThat(isSupervised(stock)).isFalse());
+        assertThat(isSupervised(ours)).isTrue();
+        for (String topic : List.of(stock, ours)) {
+            end(topic, true);
+            transact(topic, 3, true);
+        }
+
+        assertThat(delivered(stock)).containsExactly(SnapshotNamespace.ABORTED, 1, 2, 3);
+        assertThat(delivered(ours)).containsExactly(1, 2, 3);
+    }
+
+    @Test
+    void aReplayFromASnapshotAppliesAKafkaAbortAsAStockBrokerDoes() throws Exception {
+        String stock = namespace.topic("stock");
+        String ours = namespace.topic("ours");
+        for (String topic : List.of(stock, ours)) {
+            namespace.writePlain(TopicName.get(topic).getLocalName());
+            SnapshotNamespace.takeSnapshot(broker, topic);
+            transact(topic, SnapshotNamespace.ABORTED, false);
+            // Pulsar hides this one too.
+            transact(topic, -7, true);
+            broker.unload(topic);
+            storeLosses(topic, "1\nsnapshot-discarded");
+        }
+
+        broker.withStockBuffers(() -> assertThat(isSupervised(stock)).isFalse());
+        assertThat(isSupervised(ours)).isTrue();
+
+        assertThat(delivered(ours)).isEqualTo(delivered(stock)).isEqualTo(SnapshotNamespace.COMMITTED);
     }
 
     @ParameterizedTest
@@ -247,24 +297,32 @@ class KafkaHandlerIT {
     }
 
     private static void transact(String topic, int value, boolean commit) throws Exception {
-        MessageMetadata metadata = new MessageMetadata()
-                .setProducerName("kafka")
-                .setSequenceId(value)
+        send(topic, value);
+        end(topic, commit);
+    }
+
+    private static void send(String topic, int value) throws Exception {
+        publish(topic, metadata().setSequenceId(value), value);
+    }
+
+    private static void end(String topic, boolean commit) throws Exception {
+        publish(topic, metadata().setMarkerType(commit ? MarkerType.TXN_COMMIT_VALUE : MarkerType.TXN_ABORT_VALUE), 0);
+    }
+
+    /** KoP and Starlight for Kafka leave the producer's name empty, in markers too. */
+    private static MessageMetadata metadata() {
+        return new MessageMetadata()
+                .setProducerName("")
+                .setSequenceId(0)
                 .setPublishTime(1)
                 .setUncompressedSize(Integer.BYTES)
                 .setTxnidMostBits(PRODUCER)
                 .setTxnidLeastBits(0);
-        publish(
-                topic,
-                Commands.serializeMetadataAndPayload(Commands.ChecksumType.Crc32c, metadata, Unpooled.copyInt(value)));
-        publish(
-                topic,
-                commit
-                        ? Markers.newTxnCommitMarker(value, PRODUCER, 0)
-                        : Markers.newTxnAbortMarker(value, PRODUCER, 0));
     }
 
-    private static void publish(String topic, ByteBuf entry) throws Exception {
+    private static void publish(String topic, MessageMetadata metadata, int value) throws Exception {
+        ByteBuf entry =
+                Commands.serializeMetadataAndPayload(Commands.ChecksumType.Crc32c, metadata, Unpooled.copyInt(value));
         CompletableFuture<Optional<Exception>> stored = new CompletableFuture<>();
         broker.loaded(topic)
                 .publishMessage(entry, (failure, ledger, id) -> stored.complete(Optional.ofNullable(failure)));

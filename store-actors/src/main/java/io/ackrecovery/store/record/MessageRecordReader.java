@@ -9,6 +9,7 @@ import java.util.Optional;
 public final class MessageRecordReader {
 
     // Tags and values of Pulsar's PulsarApi.proto.
+    private static final int PRODUCER_NAME = 1 << 3 | 2;
     private static final int PUBLISH_TIME = 3 << 3;
     private static final int MARKER = 20 << 3;
     private static final int TXN_LEAST_BITS = 22 << 3;
@@ -22,8 +23,16 @@ public final class MessageRecordReader {
 
     /** Like the broker, treats an entry without readable metadata as a message that belongs to no transaction. */
     public MessageRecord read(LogEntry entry) {
+        return read(entry, false);
+    }
+
+    /**
+     * @param ignoresKafka whether an entry with an empty producer name belongs to no transaction. Kafka protocol handlers
+     *     write their messages and markers so. Pulsar's clients and markers have a name
+     */
+    public MessageRecord read(LogEntry entry, boolean ignoresKafka) {
         try {
-            return readMetadata(entry);
+            return readMetadata(entry, ignoresKafka);
         } catch (MalformedRecord unreadable) {
             return new MessageRecord(entry.position(), null, Kind.MESSAGE);
         } finally {
@@ -47,20 +56,26 @@ public final class MessageRecordReader {
         }
     }
 
-    private MessageRecord readMetadata(LogEntry entry) throws MalformedRecord {
+    private MessageRecord readMetadata(LogEntry entry, boolean ignoresKafka) throws MalformedRecord {
         in.beginMessage(entry.payload());
         long most = UNSET;
         long least = UNSET;
         long marker = UNSET;
+        boolean isIgnored = false;
         for (int tag = in.tag(); tag != 0; tag = in.tag()) {
             switch (tag) {
+                case PRODUCER_NAME -> {
+                    int outer = in.enter();
+                    isIgnored = ignoresKafka && in.isAtEnd();
+                    in.leave(outer);
+                }
                 case MARKER -> marker = in.varint();
                 case TXN_LEAST_BITS -> least = in.varint();
                 case TXN_MOST_BITS -> most = in.varint();
                 default -> in.skip(tag);
             }
         }
-        TxnId transaction = most == UNSET || least == UNSET ? null : new TxnId(most, least);
+        TxnId transaction = isIgnored || most == UNSET || least == UNSET ? null : new TxnId(most, least);
         Kind kind = marker == COMMIT_MARKER ? Kind.COMMIT : marker == ABORT_MARKER ? Kind.ABORT : Kind.MESSAGE;
         return new MessageRecord(entry.position(), transaction, kind);
     }
