@@ -140,6 +140,11 @@ class LostFragmentsIT {
                 if (recovery.get().path("skippable").asBoolean()) {
                     recovery.skip();
                 }
+            } else {
+                // No bookie is left to ask, but the coordinator has stored that it used the ledger.
+                coordinators.connect(id);
+                recovery.await("stopped");
+                recovery.skip();
             }
             coordinators.loadEventually(id);
             return null;
