@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.coordinator;
 
+import io.ackrecovery.pulsar.guard.AdminQueries;
 import io.ackrecovery.pulsar.guard.GivenUpEnd;
 import io.ackrecovery.pulsar.logs.StoredDecisions;
 import io.ackrecovery.pulsar.logs.TransactionAges;
@@ -20,7 +21,7 @@ import org.apache.pulsar.transaction.coordinator.impl.MLTransactionSequenceIdGen
 import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
 
 /**
- * Pulsar's own store of a coordinator's transactions, whose answers pass through {@link GivenUpEnd},
+ * Pulsar's own store of a coordinator's transactions, whose answers pass through {@link GivenUpEnd} and {@link AdminQueries},
  * and which aborts none of the {@link StoredCommits}.
  */
 final class TransactionStore extends MLTransactionMetadataStore
@@ -28,6 +29,7 @@ final class TransactionStore extends MLTransactionMetadataStore
 
     private final StoredCommits commits;
     private final Optional<GivenUpEnd> givenUp;
+    private final AdminQueries queries;
     private final TransactionAges ages = new TransactionAges(Ticker.system());
 
     TransactionStore(
@@ -37,10 +39,12 @@ final class TransactionStore extends MLTransactionMetadataStore
             MLTransactionSequenceIdGenerator ids,
             long maxActive,
             StoredCommits commits,
-            Optional<GivenUpEnd> givenUp) {
+            Optional<GivenUpEnd> givenUp,
+            AdminQueries queries) {
         super(id, log, timeouts, ids, maxActive);
         this.commits = commits;
         this.givenUp = givenUp;
+        this.queries = queries;
     }
 
     @Override
@@ -62,7 +66,7 @@ final class TransactionStore extends MLTransactionMetadataStore
 
     @Override
     public CompletableFuture<TxnMeta> getTxnMeta(TxnID transaction) {
-        CompletableFuture<TxnMeta> stored = super.getTxnMeta(transaction);
+        CompletableFuture<TxnMeta> stored = queries.onRead(super.getTxnMeta(transaction));
         return givenUp.map(guard -> guard.onRead(transaction, stored)).orElse(stored);
     }
 

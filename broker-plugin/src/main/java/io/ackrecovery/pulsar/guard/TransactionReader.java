@@ -2,6 +2,7 @@ package io.ackrecovery.pulsar.guard;
 
 import io.ackrecovery.pulsar.compat.StockInternals;
 import java.lang.StackWalker.StackFrame;
+import java.util.Optional;
 import org.apache.pulsar.broker.TransactionMetadataStoreService;
 
 /**
@@ -21,13 +22,23 @@ enum TransactionReader {
 
     /** Must be called within {@code getTxnMeta}. Takes microseconds, which is too long for every transaction. */
     static TransactionReader current() {
+        return caller().filter(caller -> caller.getClassName().equals(TransactionMetadataStoreService.class.getName()))
+                .map(caller -> caller.getMethodName().equals(StockInternals.endAttemptMethod()) ? ATTEMPT : CHECK)
+                .orElse(QUERY);
+    }
+
+    /** Must be called within {@code getTxnMeta}. The name of the thread spares clients' requests the look at the stack. */
+    static boolean isAdminApi() {
+        return Thread.currentThread().getName().startsWith("pulsar-web")
+                && caller().filter(caller -> caller.getClassName().startsWith("org.apache.pulsar.broker.admin."))
+                        .isPresent();
+    }
+
+    private static Optional<StackFrame> caller() {
         return StackWalker.getInstance()
                 .walk(frames -> frames.dropWhile(frame -> !isRead(frame))
                         .dropWhile(TransactionReader::isRead)
-                        .findFirst())
-                .filter(caller -> caller.getClassName().equals(TransactionMetadataStoreService.class.getName()))
-                .map(caller -> caller.getMethodName().equals(StockInternals.endAttemptMethod()) ? ATTEMPT : CHECK)
-                .orElse(QUERY);
+                        .findFirst());
     }
 
     private static boolean isRead(StackFrame frame) {

@@ -2,11 +2,13 @@ package io.ackrecovery.lines;
 
 import static io.ackrecovery.it.support.DirectSubscription.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Coordinators;
+import io.ackrecovery.it.support.DirectSubscription;
 import io.ackrecovery.it.support.HangingResource;
 import io.ackrecovery.it.support.LogLines;
 import io.ackrecovery.it.support.OperatorShell;
@@ -33,6 +35,7 @@ import org.apache.pulsar.common.naming.NamespaceName;
 import org.apache.pulsar.common.naming.TopicName;
 import org.apache.pulsar.common.policies.data.ClusterData;
 import org.apache.pulsar.common.policies.data.TenantInfo;
+import org.apache.pulsar.transaction.coordinator.TransactionSubscription;
 import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -40,6 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Ends a transaction with a topic that no broker will serve by itself, and follows the steps of {@code diagnose}. */
@@ -128,6 +132,59 @@ class UnservedTopicIT {
             assertIsWhole(broker);
             assertThat(delivered(broker, other)).containsExactly(0);
             assertThat(entriesMeanwhile).as("a message and no marker").isOne();
+        }
+    }
+
+    /**
+     * {@code ended-holder} asks the coordinator about the transaction. If that gave the namespace an owner, the commit
+     * would fail there at the wait for topic policies, or else load the topic and delete it.
+     */
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void aConflictWithItsAcknowledgementDoesNotChangeTheEndOfATransaction(boolean plugin, boolean topicPolicies)
+            throws Exception {
+        try (RunningBroker broker = cluster.run(plugin ? BrokerCluster.OURS : BrokerCluster.STOCK, conf -> {
+            conf.getProperties().setProperty("ackRecoveryBrokerConflictCheckInterval", "100ms");
+            conf.setTopicLevelPoliciesEnabled(topicPolicies);
+        })) {
+            String name = "conflict-" + plugin + "-" + topicPolicies;
+            TxnID transaction = sendToBoth(broker, name);
+            DirectSubscription held = new DirectSubscription(broker, name + "-held", 2, 1);
+            await(broker.broker()
+                    .getTransactionMetadataStoreService()
+                    .addAckedPartitionToTxn(
+                            transaction,
+                            List.of(TransactionSubscription.builder()
+                                    .topic(held.topic())
+                                    .subscription(TransactionClient.SUBSCRIPTION)
+                                    .build())));
+            await(held.requestUpTo(transaction, 0));
+            takeOff(broker);
+
+            try (LogLines lines = new LogLines()) {
+                Pause.until(() -> {
+                    assertThat(held.requestUpTo(held.begin(), 1)).failsWithin(Pause.TIMEOUT);
+                    return !plugin || isAcquired(broker) || count(lines, "Cannot check whether transaction") > 0;
+                });
+            }
+            if (plugin) {
+                assertThat(broker.broker().getAdminClient().transactions().getTransactionMetadataAsync(transaction))
+                        .failsWithin(Pause.TIMEOUT);
+            }
+            boolean wasAcquired = isAcquired(broker);
+            if (Release.isAtLeast("5.0.2")) {
+                // Pulsar itself would wait.
+                place(broker, HERE);
+            }
+            Throwable refusal = catchThrowable(() -> await(end(broker, transaction, true)));
+
+            assertThat(List.of(hasSchema(broker), exists(broker)))
+                    .as("the schema and the topic exist")
+                    .containsOnly(true);
+            assertThat(refusal).isNull();
+            assertThat(wasAcquired).isFalse();
+            assertThat(delivered(broker, other)).containsExactly(0);
+            assertThat(held.delivered()).containsExactly(1);
         }
     }
 
