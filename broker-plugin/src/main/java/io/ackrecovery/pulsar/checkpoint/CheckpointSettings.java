@@ -14,7 +14,6 @@ public record CheckpointSettings(
         boolean enabled,
         boolean forSize,
         boolean afterSeek,
-        boolean openAcks,
         @Bounds(min = "100", max = "100000000") int minEntries,
         @Bounds(min = "64KiB", max = "512MiB") int maxBytes,
         @Bounds(min = "100ms", max = "1h") Duration interval,
@@ -28,7 +27,6 @@ public record CheckpointSettings(
                 enabled,
                 forSize,
                 afterSeek,
-                openAcks,
                 minEntries,
                 maxBytes,
                 interval,
@@ -38,25 +36,24 @@ public record CheckpointSettings(
     }
 
     /**
-     * Turns on the optional checkpoints that other settings ask for, unless their own switch is set.
+     * Turns on {@code for-size} if other settings ask for it, unless its own switch is set.
      *
      * @param given the operator's settings, without defaults
      */
     public static Config withImplied(Config given) {
         String section = "ack-recovery.checkpoint.";
         // With the value false, it overrides what is implied here.
-        boolean asksForAll = given.hasPath(section + "enabled");
+        boolean isEnabledGiven = given.hasPath(section + "enabled");
         boolean hasThreshold = given.hasPath(section + "min-entries") || given.hasPath(section + "max-rate");
-        return given.withFallback(ConfigFactory.parseMap(
-                Map.of(section + "for-size", asksForAll || hasThreshold, section + "open-acks", asksForAll)));
+        return given.withFallback(ConfigFactory.parseMap(Map.of(section + "for-size", isEnabledGiven || hasThreshold)));
     }
 
     boolean isAnyOn() {
-        return enabled && (forSize || afterSeek || openAcks);
+        return enabled && (forSize || afterSeek);
     }
 
     public CheckpointSettings disabled() {
         return new CheckpointSettings(
-                false, forSize, afterSeek, openAcks, minEntries, maxBytes, interval, maxHold, maxRate, timeout);
+                false, forSize, afterSeek, minEntries, maxBytes, interval, maxHold, maxRate, timeout);
     }
 }

@@ -5,23 +5,18 @@ import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.TopicPosition;
 import io.ackrecovery.store.record.TxnId;
 import java.util.Collection;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.apache.bookkeeper.mledger.ManagedCursor;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The log of a loaded subscription. All appends of its store go through this class, so that a checkpoint can hold them
  * and a seek is noticed. Append, commit and abort on the owner's thread; the rest is thread-safe.
  */
 public final class CheckpointedLog {
-    private static final Logger LOG = LoggerFactory.getLogger(CheckpointedLog.class);
-
     private final LogStorage storage;
     private final SubscriptionCursor subscription;
     private final HeldAcks held;
@@ -30,8 +25,6 @@ public final class CheckpointedLog {
     private final AppendGate gate;
     private final AppendPause pause;
     private final SeekWatch seeks;
-    private final OvertakenAcks overtaken;
-    private volatile CompletableFuture<Void> overtakenStored = CompletableFuture.completedFuture(null);
 
     CheckpointedLog(LogStorage storage, ManagedCursor cursor, HeldAcks held, Executor owner, CheckpointSetup setup) {
         this.storage = storage;
@@ -45,7 +38,6 @@ public final class CheckpointedLog {
                 subscription,
                 storage::last,
                 () -> new CommitsAfterSeek(setup.commitBytes(), setup.settings().maxBytes()));
-        overtaken = new OvertakenAcks(held, subscription);
     }
 
     /**
@@ -77,7 +69,7 @@ public final class CheckpointedLog {
         return setup.settings().enabled() && setup.settings().afterSeek();
     }
 
-    /** Appends an acknowledgement. */
+    /** Appends an acknowledgement or an abort. */
     public CompletableFuture<Void> append(Supplier<CompletionStage<Void>> append) {
         if (!setup.settings().isAnyOn()) {
             return Stages.call(append);
@@ -85,31 +77,12 @@ public final class CheckpointedLog {
         return gate.append(append, () -> {});
     }
 
-    public CompletableFuture<Void> abort(TxnId transaction, Supplier<CompletionStage<Void>> append) {
-        if (!setup.settings().isAnyOn()) {
-            return Stages.call(append);
-        }
-        return gate.append(append, () -> onEnded(transaction));
-    }
-
     public CompletableFuture<Void> commit(TxnId transaction, Supplier<CompletionStage<Void>> append) {
-        if (!setup.settings().isAnyOn()) {
-            return Stages.call(append);
-        }
-        if (!setup.settings().afterSeek()) {
-            return gate.append(append, () -> onEnded(transaction));
+        if (!isAfterSeekOn()) {
+            return append(append);
         }
         Optional<AckedPosition> highest = held.highestOf(transaction);
-        return gate.append(() -> appendCommit(transaction, append), () -> {
-            onEnded(transaction);
-            highest.ifPresent(this::onCommitted);
-        });
-    }
-
-    private void onEnded(TxnId transaction) {
-        if (setup.settings().openAcks()) {
-            overtaken.ended(transaction);
-        }
+        return gate.append(() -> appendCommit(transaction, append), () -> highest.ifPresent(this::onCommitted));
     }
 
     private CompletionStage<Void> appendCommit(TxnId transaction, Supplier<CompletionStage<Void>> append) {
@@ -146,42 +119,5 @@ public final class CheckpointedLog {
 
     CheckpointAttempt newAttempt() {
         return new CheckpointAttempt(storage, subscription, held, seeks, pause, setup);
-    }
-
-    /**
-     * Writes {@link OvertakenAcks} again. Never fails.
-     *
-     * @return false if appends could not be held in time, so that a retry can help
-     */
-    CompletableFuture<Boolean> repeatOvertaken() {
-        if (held.isEmpty()) {
-            return CompletableFuture.completedFuture(true);
-        }
-        // A close has the handle's lock already, and must not wait for the shared thread unless there is work.
-        return Stages.call(() -> overtaken.records().findAny().isPresent()
-                        ? writeOvertaken()
-                        : CompletableFuture.completedFuture(true))
-                .thenCompose(written -> overtakenStored.thenApply(stored -> written))
-                .exceptionally(failure -> {
-                    LOG.debug(
-                            "Cannot repeat the acknowledgements of open transactions: log={}", storage.name(), failure);
-                    return true;
-                });
-    }
-
-    private CompletableFuture<Boolean> writeOvertaken() {
-        return pause.run(
-                () -> CompletableFuture.completedFuture(null),
-                () -> overtakenStored = pause.append(this::appendOvertaken));
-    }
-
-    private CompletableFuture<Void> appendOvertaken() {
-        CheckpointEntries entries = new CheckpointEntries(storage.maxEntryBytes(), CheckpointEntries.ownIds());
-        overtaken
-                .records()
-                .takeWhile(record -> entries.bytes() < setup.settings().maxBytes())
-                .forEach(record -> entries.add(List.of(record)));
-        return CompletableFuture.allOf(
-                entries.encoded().stream().map(storage::append).toArray(CompletableFuture<?>[]::new));
     }
 }

@@ -4,16 +4,9 @@ import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.TxnId;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** What the open transactions hold in a pending-ack handle. Thread-safe. */
 public interface HeldAcks {
-    /** Whether no transaction has individual acknowledgements. Takes no lock. */
-    boolean isEmpty();
-
-    /** A snapshot of the transactions with individual acknowledgements. */
-    Set<TxnId> transactions();
-
     boolean contains(TxnId transaction);
 
     /** A snapshot, with all parts of a batch in one ack set. */

@@ -13,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.apache.commons.lang3.ObjectUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -97,16 +96,11 @@ final class ScheduledLog {
         }
     }
 
-    /**
-     * Writes what the next load needs: the repair of a seek, and overtaken acknowledgements. Usually there is nothing.
-     * Never fails.
-     */
+    /** Writes the repair of a seek, if the next load needs one. Never fails. */
     CompletableFuture<Void> close(Duration limit) {
         long deadline = setup.ticker().nanos() + limit.toNanos();
         boolean needsRepair = seek().isPresent();
-        CompletableFuture<Void> finished = stop(needsRepair)
-                .thenCompose(ended -> retry(this::repair, deadline, ATTEMPTS))
-                .thenCompose(repaired -> retry(left -> repeatOvertaken(), deadline, ATTEMPTS));
+        CompletableFuture<Void> finished = stop(needsRepair).thenCompose(ended -> repair(deadline, ATTEMPTS));
         return Stages.withTimeout(limit, finished, TimeoutException::new).handle((none, late) -> {
             seek().ifPresent(unrepaired -> warnOfSeek("the subscription is closing"));
             log.seeks().close();
@@ -120,24 +114,12 @@ final class ScheduledLog {
         return needsRepair ? running : CompletableFuture.completedFuture(null);
     }
 
-    /** @param step takes the time that is left, and answers false if a retry can help */
-    private CompletableFuture<Void> retry(
-            Function<Duration, CompletableFuture<Boolean>> step, long deadline, int attemptsLeft) {
+    private CompletableFuture<Void> repair(long deadline, int attemptsLeft) {
         long left = deadline - setup.ticker().nanos();
-        return attemptsLeft == 0 || left <= 0
+        return attemptsLeft == 0 || left <= 0 || seek().isEmpty()
                 ? CompletableFuture.completedFuture(null)
-                : step.apply(Duration.ofNanos(left))
-                        .thenCompose(isDone -> retry(step, deadline, isDone ? 0 : attemptsLeft - 1));
-    }
-
-    private CompletableFuture<Boolean> repair(Duration timeout) {
-        return seek().isEmpty()
-                ? CompletableFuture.completedFuture(true)
-                : attempt(timeout).thenApply(result -> !(result instanceof Postponed));
-    }
-
-    private CompletableFuture<Boolean> repeatOvertaken() {
-        return settings.openAcks() ? log.repeatOvertaken() : CompletableFuture.completedFuture(true);
+                : attempt(Duration.ofNanos(left))
+                        .thenCompose(result -> repair(deadline, result instanceof Postponed ? attemptsLeft - 1 : 0));
     }
 
     private CompletableFuture<CheckpointResult> attempt(Duration timeout) {

@@ -237,9 +237,8 @@ final class ActorPendingAckStore extends MLPendingAckStore {
         public CompletableFuture<Void> abort(TxnID txn, AckType type) {
             mixed.onEnd(type);
             LostRedeliveries.acknowledge(load.subscription().subscription());
-            return checkLogOnFailure(checkpoints.abort(
-                    TxnIds.fromPulsar(txn),
-                    () -> deliver.apply(ActorPendingAckStore.super.appendAbortMark(txn, type))));
+            return checkLogOnFailure(
+                    checkpoints.append(() -> deliver.apply(ActorPendingAckStore.super.appendAbortMark(txn, type))));
         }
 
         /** A failed append may mean that the log was fenced: then every append fails until the log is loaded again. */

@@ -11,8 +11,6 @@ import io.ackrecovery.store.record.TxnId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.impl.AckSetStateUtil;
@@ -27,21 +25,6 @@ import org.apache.pulsar.client.api.transaction.TxnID;
  * @param cursor of the subscription
  */
 record CheckpointedHandle(PendingAckHandleImpl handle, ManagedCursor cursor) implements HeldAcks {
-    @Override
-    public boolean isEmpty() {
-        Map<Position, ?> held = handle.getIndividualAckPositions();
-        return held == null || held.isEmpty();
-    }
-
-    @Override
-    public Set<TxnId> transactions() {
-        synchronized (handle) {
-            return StockInternals.individualAcks(handle).keySet().stream()
-                    .map(TxnIds::fromPulsar)
-                    .collect(Collectors.toSet());
-        }
-    }
-
     @Override
     public boolean contains(TxnId transaction) {
         synchronized (handle) {

@@ -123,10 +123,7 @@ public final class ActiveFeatures implements BiFunction<ServiceConfiguration, Co
     }
 
     private static Stream<String> kinds(CheckpointSettings settings) {
-        return Stream.of(
-                        settings.forSize() ? "for-size" : "",
-                        settings.afterSeek() ? "after-seek" : "",
-                        settings.openAcks() ? "open-acks" : "")
+        return Stream.of(settings.forSize() ? "for-size" : "", settings.afterSeek() ? "after-seek" : "")
                 .filter(kind -> settings.enabled() && !kind.isEmpty());
     }
 

@@ -27,8 +27,7 @@ record UsableSettings(BrokerSettings settings, List<String> errors) {
             "ack-recovery.broker.disabled-guards",
             "ack-recovery.checkpoint.enabled",
             "ack-recovery.checkpoint.for-size",
-            "ack-recovery.checkpoint.after-seek",
-            "ack-recovery.checkpoint.open-acks");
+            "ack-recovery.checkpoint.after-seek");
 
     static UsableSettings read(ServiceConfiguration conf, Consumer<String> warnings) {
         Properties given = (Properties) conf.getProperties().clone();

@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -50,8 +49,6 @@ class CheckpointScheduleTest {
                 cursor.cursor(),
                 FakeCursor.proxy(HeldAcks.class, (self, method, arguments) -> switch (method.getName()) {
                     case "of" -> held;
-                    case "transactions" -> Set.of(txn(9));
-                    case "isEmpty" -> true;
                     case "contains" -> arguments[0].equals(txn(9)) && !held.isEmpty();
                     default -> Optional.empty();
                 }),
@@ -332,7 +329,6 @@ class CheckpointScheduleTest {
                 true,
                 forSize,
                 afterSeek,
-                true,
                 100,
                 1 << 20,
                 INTERVAL,

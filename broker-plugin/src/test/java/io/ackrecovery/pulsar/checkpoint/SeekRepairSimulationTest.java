@@ -114,7 +114,7 @@ class SeekRepairSimulationTest {
         return List.of(request.equals(commitUpTo(id)) && live.cumulativeHolder().isEmpty() ? commit(id) : request);
     }
 
-    /** Pulsar drops a record of which the cursor has only some messages. That is left to {@link OvertakenAcks}. */
+    /** Pulsar drops a record of which the cursor has only some messages. */
     private static boolean isOvertaken(PendingAckRecord record, List<AckedPosition> messages, FakeCursor cursor) {
         SubscriptionCursor subscription = new SubscriptionCursor(cursor.cursor());
         return messages.stream()

@@ -176,9 +176,8 @@ public final class SimulatedBroker {
         Supplier<CompletionStage<Void>> append = () -> storage.append(PendingAckRecordFormat.encode(record))
                 .thenAccept(at -> storage.index(record, stored.markDelete));
         unanswered.add(record);
-        CompletableFuture<Void> answer = record instanceof Commit
-                ? log.commit(record.txnId(), append)
-                : record instanceof Abort ? log.abort(record.txnId(), append) : log.append(append);
+        CompletableFuture<Void> answer =
+                record instanceof Commit ? log.commit(record.txnId(), append) : log.append(append);
         answer.thenRun(() -> {
             handle.replay(List.of(record));
             unanswered.remove(record);

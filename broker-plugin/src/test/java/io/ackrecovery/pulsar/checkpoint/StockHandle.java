@@ -96,7 +96,7 @@ final class StockHandle implements HeldAcks {
     }
 
     private List<AckedPosition> pending() {
-        return isEmpty()
+        return handle.getIndividualAckPositions() == null
                 ? List.of()
                 : handle.getIndividualAckPositions().values().stream()
                         .filter(held -> !managed.isMessageDeleted(held.left))
@@ -122,13 +122,7 @@ final class StockHandle implements HeldAcks {
                 ackSet == null ? new long[0] : Arrays.copyOf(ackSet, Math.max(1, ackSet.length)));
     }
 
-    @Override
-    public boolean isEmpty() {
-        return handle.getIndividualAckPositions() == null;
-    }
-
-    @Override
-    public Set<TxnId> transactions() {
+    Set<TxnId> transactions() {
         return StockInternals.individualAcks(handle).keySet().stream()
                 .map(TxnIds::fromPulsar)
                 .collect(Collectors.toSet());

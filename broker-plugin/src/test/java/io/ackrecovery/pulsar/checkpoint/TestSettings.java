@@ -11,7 +11,6 @@ final class TestSettings {
             true,
             true,
             true,
-            false,
             100,
             1 << 20,
             Duration.ofSeconds(1),

@@ -49,12 +49,11 @@ class ActiveFeaturesTest {
             Interval=2s | after-seek
             MinEntries= | after-seek
             ForSize=true | for-size,after-seek
-            OpenAcks=true | after-seek,open-acks
             MinEntries=500 | for-size,after-seek
             MaxRate=500 | for-size,after-seek
             MinEntries=500 ForSize=false | after-seek
-            Enabled=true | for-size,after-seek,open-acks
-            Enabled=true OpenAcks=false | for-size,after-seek
+            Enabled=true | for-size,after-seek
+            Enabled=true ForSize=false | after-seek
             Enabled=false MinEntries=500 | none
             """)
     void optionalCheckpointsAreOnIfTheConfigurationAsksForThem(String settings, String kinds) {

@@ -65,7 +65,8 @@ class UsableSettingsTest {
         "ackRecoveryCheckpointEnabled, flase, true",
         "ackRecoveryCheckpointForSize, 0, true",
         "ackRecoveryCheckpointAfterSeek, never, true",
-        "ack-recovery.checkpoint.open-acks, 1, true"
+        "ack-recovery.checkpoint.after-seek, 1, true",
+        "ackRecoveryCheckpointOpenAcks, true, false"
     })
     void aMistakeCostsTheClusterAndNoOtherSetting(String name, String value, boolean replayOnly) {
         UsableSettings usable = read(Map.of(name, value, "ack-recovery.cluster.enabled", "true", PERMITS, "7"));

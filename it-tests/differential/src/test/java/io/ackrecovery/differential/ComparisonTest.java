@@ -77,7 +77,7 @@ class ComparisonTest {
     }
 
     @Test
-    void aKillMayUndoASeekThatLastsOnStockOnlyWithOpenAcks() {
+    void aKillMayNotUndoASeekThatLastsOnStock() {
         Sequence sequence = sequence(
                 new TxnAck(1, Messages.of(0, 1)),
                 new Operation.ExpireUpTo(0),
@@ -88,8 +88,6 @@ class ComparisonTest {
                 new Receive());
 
         assertFails(verdict(sequence, allBut(0), allBut(0, 1)), Kind.WORSE_THAN_STOCK);
-        assertThat(verdict(with(Settings.OPEN_ACKS, sequence), allBut(0), allBut(0, 1)))
-                .isInstanceOf(KnownDefects.class);
     }
 
     @Test
@@ -103,11 +101,10 @@ class ComparisonTest {
     }
 
     @Test
-    void aDroppedOpenListIsExcusedOnlyWithoutItsCheckpoint() {
+    void aDroppedOpenListIsExcused() {
         Sequence overtaken =
                 sequence(new TxnAck(1, Messages.of(1, 2)), new Ack(Messages.of(1)), new Unload(), new Receive());
 
-        assertFails(ofBoth(with(Settings.OPEN_ACKS, overtaken), allBut(1)), Kind.UNCORRECTED_DEFECT);
         assertThat(ofBoth(overtaken, allBut(1))).isInstanceOf(KnownDefects.class);
     }
 

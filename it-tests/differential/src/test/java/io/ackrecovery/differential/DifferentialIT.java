@@ -50,19 +50,6 @@ class DifferentialIT {
     }
 
     @Test
-    @Tag("long")
-    @Tag("weekly")
-    void noticesThatOpenAcksLosesMessagesAfterASeekAndAKill() {
-        Options options = Options.parse(
-                "--seed", "0", "--sequences", "50", "--shrink", "0", "--settings", Settings.OPEN_ACKS + "=true");
-
-        Summary summary = new DifferentialRun(options, System.out).run();
-
-        assertThat(summary.failures())
-                .anyMatch(failure -> failure.contains("WORSE_THAN_STOCK") && failure.contains("REPLAY_UNDOES_SEEK"));
-    }
-
-    @Test
     void aKillClosesNeitherTheLogNorTheCursor() throws Exception {
         String topic = "persistent://" + Broker.NAMESPACE + "/killed";
         Driver driver = new Driver(

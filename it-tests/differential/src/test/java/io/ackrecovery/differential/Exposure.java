@@ -59,9 +59,6 @@ final class Exposure {
     /** Null before the first. */
     private Reload lastReload;
 
-    /** At the last reload. */
-    private boolean repeatsOpenAcks;
-
     private boolean hasReturnedToStock;
     private int commitsBeforeReturn;
     private Messages refusedBeforeReturn = Messages.NONE;
@@ -72,9 +69,6 @@ final class Exposure {
     private Messages ordinary = Messages.NONE;
     private Messages partsInHandle = Messages.NONE;
     private Messages clearedBySeek = Messages.NONE;
-
-    /** What {@code open-acks} may have written again. */
-    private Messages repeated = Messages.NONE;
 
     /** The refused cumulative acknowledgements that are in the log. */
     private Messages refusedCumulatively = Messages.NONE;
@@ -122,7 +116,6 @@ final class Exposure {
                                 ? repeatedAfterReturn()
                                         .plus(abortedAfterReturn())
                                         .plus(lostBeforeSeek())
-                                        .plus(droppedBeforeSeek())
                                 : Messages.NONE)
                 .plus(symptom == Symptom.FORGOTTEN ? widenedAfterReturn().plus(droppedUnderRefusal()) : Messages.NONE);
     }
@@ -130,11 +123,6 @@ final class Exposure {
     /** Stock's replay leaves a seek alone, only because it loses the cumulative commit that would undo it. */
     private Messages lostBeforeSeek() {
         return to(Defect.REPLAY_ABORTS_OTHER_TRANSACTION).plus(heldAfterRefusal).within(to(Defect.REPLAY_UNDOES_SEEK));
-    }
-
-    /** Stock's replay leaves a seek alone, only because it drops a list that the optional {@code open-acks} has saved. */
-    private Messages droppedBeforeSeek() {
-        return repeated.within(to(Defect.REPLAY_UNDOES_SEEK));
     }
 
     /**
@@ -331,10 +319,6 @@ final class Exposure {
     private void onReload(Reload reload) {
         lastReload = reload;
         holdersSinceLoad.clear();
-        if (sequence.settings().repeatsOpenAcks() && !hasReturnedToStock && !(reload instanceof Kill)) {
-            repeated = repeated.plus(messagesOf(open.stream().filter(this::meetsOtherAck)));
-        }
-        repeatsOpenAcks = corrections.openAcks() && !(reload instanceof Kill);
         now(Defect.REPLAY_UNDOES_SEEK, seekRepair.onReload(reload, to(Defect.CUMULATIVE_ACK_HIDES_END)));
         if (reload instanceof Operation.ReturnToStock) {
             hasReturnedToStock = true;
@@ -365,8 +349,7 @@ final class Exposure {
         }
         open.stream()
                 .filter(this::meetsOtherAck)
-                .map(request -> request.messages().minus(repeatsOpenAcks ? writtenAgain(request) : Messages.NONE))
-                .forEach(dropped -> now(Defect.REPLAY_DROPS_RECORD, dropped));
+                .forEach(request -> now(Defect.REPLAY_DROPS_RECORD, request.messages()));
         committed.stream()
                 .filter(request ->
                         partlyStored || !topic.parts(request.messages()).isEmpty())
@@ -380,14 +363,6 @@ final class Exposure {
                 && !movedBack
                 && ordinary.isEmpty()
                 && committed.stream().allMatch(Request::cumulative);
-    }
-
-    /** The whole entries of an open list that the plug-in saves, if only ordinary acknowledgements have met the list. */
-    private Messages writtenAgain(Request request) {
-        Messages rest = request.messages().minus(ordinary);
-        return request.cumulative() || topic.wholeEntries(request.messages()).intersects(rivalsOf(request))
-                ? Messages.NONE
-                : rest.minus(topic.parts(rest));
     }
 
     /**

@@ -24,7 +24,7 @@ class GeneratorTest {
     @Test
     void beginsWithTheDefaultsTheOptionalCheckpointsAndReplayOnly() {
         assertThat(Settings.ofRound(0)).isEqualTo(Settings.DEFAULTS);
-        assertThat(Settings.ofRound(1).repeatsOpenAcks()).isTrue();
+        assertThat(Settings.ofRound(1).lines()).containsEntry("ackRecoveryCheckpointForSize", "true");
         assertThat(Settings.ofRound(2).replayOnly()).isTrue();
     }
 

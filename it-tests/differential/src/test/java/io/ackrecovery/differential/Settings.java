@@ -14,7 +14,6 @@ record Settings(Map<String, String> lines) {
     static final String MAX_RANGES = "managedLedgerMaxUnackedRangesToPersist";
 
     static final String REPLAY_ONLY = "ackRecoveryBrokerReplayOnly";
-    static final String OPEN_ACKS = "ackRecoveryCheckpointOpenAcks";
     private static final String CHECKPOINT_INTERVAL = "ackRecoveryCheckpointInterval";
     private static final String CURSOR_WRITE_RATE = "managedLedgerDefaultMarkDeleteRateLimit";
     private static final boolean BATCH_INDEXES_BY_DEFAULT =
@@ -32,7 +31,6 @@ record Settings(Map<String, String> lines) {
             case 0 -> Map.of();
             case 1 ->
                 Map.ofEntries(
-                        Map.entry(OPEN_ACKS, "true"),
                         Map.entry("ackRecoveryCheckpointForSize", "true"),
                         Map.entry("ackRecoveryCheckpointMinEntries", "100"),
                         Map.entry(CHECKPOINT_INTERVAL, "100ms"));
@@ -71,10 +69,6 @@ record Settings(Map<String, String> lines) {
     /** Whether the guards and the repair of seeks are off. */
     boolean replayOnly() {
         return lines.containsKey(REPLAY_ONLY);
-    }
-
-    boolean repeatsOpenAcks() {
-        return lines.containsKey(OPEN_ACKS);
     }
 
     boolean batchIndexes() {

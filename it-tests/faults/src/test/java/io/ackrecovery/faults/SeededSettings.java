@@ -31,7 +31,7 @@ final class SeededSettings {
             List.of("brokerDeduplicationEnabled=true"),
             List.of("bookkeeperUseV2WireProtocol=false"),
             List.of("ackRecoveryBrokerKeepIdleLogsClosed=true"),
-            List.of("ackRecoveryCheckpointForSize=false", "ackRecoveryCheckpointOpenAcks=false"));
+            List.of("ackRecoveryCheckpointForSize=false"));
 
     private SeededSettings() {}
 

@@ -95,7 +95,6 @@ final class ConfigurationPage {
             "checkpoint.enabled",
             "checkpoint.for-size",
             "checkpoint.after-seek",
-            "checkpoint.open-acks",
             "hanging.enabled",
             "diagnose",
             "access",

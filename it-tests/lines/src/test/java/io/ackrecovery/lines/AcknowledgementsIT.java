@@ -49,7 +49,6 @@ class AcknowledgementsIT {
             conf.setManagedLedgerMaxEntriesPerLedger(new ServiceConfiguration().getManagedLedgerMaxEntriesPerLedger());
             conf.setManagedLedgerCursorPositionFlushSeconds(1);
             conf.getProperties().setProperty("ackRecoveryCheckpointMinEntries", "" + 20 * MIN_IDLE_ENTRIES);
-            conf.getProperties().setProperty("ackRecoveryCheckpointOpenAcks", "true");
             conf.getProperties().setProperty("ackRecoveryCheckpointInterval", "200ms");
             conf.getProperties().setProperty("ackRecoveryCheckpointMaxHold", "1s");
             conf.getProperties().setProperty("ackRecoveryCheckpointMaxRate", "1000000");
@@ -172,20 +171,6 @@ class AcknowledgementsIT {
     }
 
     @Test
-    void aListThatWasAbortedDuringACumulativeAcknowledgementIsNotWrittenAgain() throws Exception {
-        DirectSubscription orders = new DirectSubscription(broker, "aborted-list", 5, 1);
-        await(orders.requestUpTo(orders.begin(), 0));
-        TxnID aborted = orders.begin();
-        await(orders.request(aborted, 1, 4));
-        orders.abort(aborted);
-        await(orders.subscription().skipMessages(2));
-
-        orders.reload();
-
-        assertThat(orders.delivered()).isEqualTo(numbers(2, 5));
-    }
-
-    @Test
     void ackSetsNeedNoBatchSize() throws Exception {
         DirectSubscription orders = new DirectSubscription(broker, "no-batch-size", 10, 10);
         TxnID committed = orders.begin();
@@ -221,9 +206,10 @@ class AcknowledgementsIT {
         assertThat(log.getTotalSize()).isBetween(13_000 * recordBytes, 3 * 13_000 * recordBytes);
     }
 
+    /** The log is as the checkpoint {@code open-acks} of release 1.7.0 left it: a list, then its rest one by one. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aListStaysHeldIfTheCursorGetsAPartOfIt(boolean skips) throws Exception {
+    void aListStaysHeldIfAnEarlierReleaseHasWrittenItsRestAgain(boolean skips) throws Exception {
         DirectSubscription orders = new DirectSubscription(broker, "overtaken-" + skips, 10, 1);
         TxnID transaction = orders.begin();
         await(orders.request(transaction, 0, 10));
@@ -231,6 +217,11 @@ class AcknowledgementsIT {
             await(orders.subscription().skipMessages(1));
         } else {
             orders.acknowledgeWithoutTransaction(4, 10);
+        }
+        for (int message : skips ? numbers(1, 10) : numbers(0, 4)) {
+            // Pulsar writes the record before it refuses the request.
+            assertThatThrownBy(() -> await(orders.request(transaction, message, message + 1)))
+                    .hasCauseInstanceOf(TransactionConflictException.class);
         }
 
         orders.reload();
