@@ -89,10 +89,8 @@ final class BufferLoadRequest implements LoadRequest {
         calls = supervision.newCalls(log);
         boolean hasKafka =
                 Provider.hasKafka(topic.getBrokerService().getPulsar().getConfiguration());
-        // Pulsar sees a Kafka transaction only in a replay from a snapshot. In a whole read, one abort would hide all
-        // that
-        // its producer commits, and an open transaction would hold back the topic, because its marker bypasses the
-        // buffer.
+        // Pulsar sees a Kafka transaction only in a replay from a snapshot. In a whole read, one abort would hide
+        // all that its producer commits. An open one would hold back the topic, as its marker bypasses the buffer.
         transactions = new BufferTransactions(
                 transaction -> recovery.checkAbortedTransaction(TxnIds.toPulsar(transaction)),
                 () -> hasKafka && snapshot().isEmpty());
