@@ -131,13 +131,13 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
                 ? Optional.of(new GivenUpEnd(requestTimeout, Ticker.system()))
                 : Optional.empty();
         store = new TransactionStore(
-                id, this, timeouts, ids, maxActive, commits, givenUp, new AdminQueries(this::findAway));
+                id, this, timeouts, ids, maxActive, commits, givenUp, new AdminQueries(this::findLeft));
         topics = new SkippedTopic(broker, store);
         guardsTopics = guards.contains(Guard.SKIPPED_TOPIC);
     }
 
-    private CompletableFuture<Optional<String>> findAway(TxnMeta transaction) {
-        return topics.findAway(transaction);
+    private CompletableFuture<Optional<String>> findLeft(TxnMeta transaction) {
+        return topics.findLeft(transaction);
     }
 
     TransactionNumbers numbers() {

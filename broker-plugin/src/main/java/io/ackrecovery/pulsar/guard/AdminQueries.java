@@ -13,20 +13,21 @@ import org.apache.pulsar.transaction.coordinator.TxnMeta;
  * has left, that fails, and makes a broker acquire the namespace: see {@link Namespaces}. The plug-in sends such queries
  * by itself, and only the coordinator knows the topics. So the coordinator fails the query before it reaches them.
  *
- * @param findAway see {@link SkippedTopic#findAway}
+ * @param findLeft see {@link SkippedTopic#findLeft}
  */
-public record AdminQueries(Function<TxnMeta, CompletableFuture<Optional<String>>> findAway) {
+public record AdminQueries(Function<TxnMeta, CompletableFuture<Optional<String>>> findLeft) {
 
-    /** A web thread waits meanwhile. Pulsar lets it wait as long for the topics. */
-    private static final int TIMEOUT_SECONDS = 10;
+    /** A web thread waits meanwhile. Without the policies, the query goes on as on a stock broker. */
+    private static final int TIMEOUT_SECONDS = 2;
 
-    /** Returns the answer to {@code getTxnMeta}, and must be called within it. Only the admin API gets another answer. */
+    /** Returns the answer to {@code getTxnMeta}, and must be called within it. Only that query gets another answer. */
     public CompletableFuture<TxnMeta> onRead(CompletableFuture<TxnMeta> stored) {
-        if (!TransactionReader.isAdminApi()) {
+        if (!TransactionReader.isMetadataQuery()) {
             return stored;
         }
-        return stored.thenCompose(findAway)
+        return stored.thenCompose(findLeft)
                 .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .exceptionally(unknown -> Optional.empty())
                 .thenCompose(away -> away.isPresent()
                         ? CompletableFuture.failedFuture(
                                 new NotAllowedException("Topic " + away.get() + " " + Namespaces.HAS_LEFT))

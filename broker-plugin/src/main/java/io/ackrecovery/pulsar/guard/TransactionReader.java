@@ -27,10 +27,13 @@ enum TransactionReader {
                 .orElse(QUERY);
     }
 
-    /** Must be called within {@code getTxnMeta}. The name of the thread spares clients' requests the look at the stack. */
-    static boolean isAdminApi() {
+    /**
+     * Whether the admin API will go on to query the topics. Must be called within {@code getTxnMeta}. The name of the
+     * thread spares clients' requests the look at the stack.
+     */
+    static boolean isMetadataQuery() {
         return Thread.currentThread().getName().startsWith("pulsar-web")
-                && caller().filter(caller -> caller.getClassName().startsWith("org.apache.pulsar.broker.admin."))
+                && caller().filter(caller -> caller.getMethodName().equals("internalGetTransactionMetadata"))
                         .isPresent();
     }
 
