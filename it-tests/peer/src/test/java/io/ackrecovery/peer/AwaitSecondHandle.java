@@ -21,8 +21,7 @@ public final class AwaitSecondHandle {
     }
 
     public static void awaitReplay(PendingAckHandle handle) {
-        if (StackWalker.getInstance()
-                .walk(frames -> frames.anyMatch(frame -> frame.getMethodName().equals(TEST)))) {
+        if (CurrentTest.is(TEST)) {
             await().until(handle.pendingAckHandleFuture()::isDone);
         }
     }

@@ -14,7 +14,7 @@ import net.bytebuddy.matcher.ElementMatcher;
 
 /**
  * Makes brokers use our providers where their configuration names Pulsar's own. The tests create these configurations themselves. Gives
- * transactions more time too: some tests need half of it even on an idle machine. And closes two races in the tests.
+ * transactions more time too: some tests need half of it even on an idle machine. And closes three races in the tests.
  */
 final class ProviderOverride {
 
@@ -42,6 +42,9 @@ final class ProviderOverride {
                         named("redeliverUnacknowledgedMessages").and(takesNoArguments())))
                 .type(named("org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl"))
                 .transform(add(AwaitSecondHandle.class, named("initPendingAckStore")))
+                .transform(add(AwaitCleanUp.InHandle.class, named("commitTxn")))
+                .type(named("org.apache.pulsar.client.impl.transaction.TransactionImpl"))
+                .transform(add(AwaitCleanUp.InClient.class, named("commit")))
                 .type(namedOneOf(PluginUse.EXTENDED_CLASSES))
                 .transform(add(CountInstance.class, isConstructor()))
                 .installOnByteBuddyAgent();
