@@ -135,7 +135,11 @@ class HealthIT {
             Pause.until(() -> browser.text("#scroll").contains("coordinator 0"));
             Pause.until(
                     () -> browser.text(".phase-filter[data-phase=stopped] b").equals("1"));
-            Pause.until(() -> browser.text("#nodes tbody").matches("(?s).*\\t1\\t1\\t.*"));
+            // The column "Stopped" of the two brokers.
+            Pause.until(() -> browser.script(
+                            "return [...document.querySelectorAll('#nodes td:nth-child(4)')].map(e => e.innerText).sort().join()")
+                    .asText()
+                    .equals("0,1"));
             browser.screenshot(Path.of("target/screenshots/health.png"));
             String skip = browser.text("#health li:nth-child(2) .command:last-child code");
             Pause.until(() -> browser.text("#retry-all").startsWith("Retry 1"));
