@@ -83,6 +83,7 @@ class StorageReturnIT {
     @ParameterizedTest
     @CsvSource({"STOP, 3", "CUT, 3", "STOP, 40"})
     void subscriptionsResumeWhenOneCopyIsBack(Fault fault, int count) throws Exception {
+        boolean isOutage = count == 40;
         String topic = namespace(fault + "-" + count) + "topic";
         ManySubscriptions logs = cluster.writeOn(COPIES, () -> new ManySubscriptions(broker, topic, count, ENTRIES));
         logs.unload();
@@ -91,8 +92,13 @@ class StorageReturnIT {
         try (LogLines lines = new LogLines()) {
             loading = logs.load();
             loading.keySet().forEach(name -> awaitBackoff(SubscriptionLogs.name(topic, name)));
-            Pause.until(() ->
-                    count < 40 || lines.all().stream().anyMatch(line -> line.startsWith("Cluster outage detected")));
+            if (isOutage) {
+                // The governor counts first attempts only if retries fail too.
+                for (String name : loading.keySet()) {
+                    new RecoveryResource(broker, SubscriptionLogs.name(topic, name)).retry();
+                }
+                Pause.until(() -> lines.all().stream().anyMatch(line -> line.startsWith("Cluster outage detected")));
+            }
         }
         int probes = broker.tap().failedProbes();
         Pause.until(() -> fault == Fault.STOP || broker.tap().failedProbes() > probes + COPIES.size());
@@ -100,7 +106,8 @@ class StorageReturnIT {
         cluster.heal(COPIES.get(0));
 
         for (String name : loading.keySet()) {
-            assertWoken(broker, SubscriptionLogs.name(topic, name));
+            String log = SubscriptionLogs.name(topic, name);
+            assertThat(attempts(broker, log)).as(log).isBetween(2, MAX_ATTEMPTS + (isOutage ? 1 : 0));
             assertThat(((PendingAckHandleImpl) loading.get(name).get()).getIndividualAckPositions())
                     .hasSize(ENTRIES);
         }

@@ -211,6 +211,9 @@ class ExtensionsIT {
             owner.client().deliveredBeforeNext(consumer);
             // This includes the diagnosis of the Pulsar cluster.
             assertThat(json("diagnose " + HEALTHY).findParents("cause"))
+                    // By a race in Pulsar, a topic can take the cursor of Pulsar's own replay for a subscription.
+                    .filteredOn(
+                            finding -> !finding.path("subscription").asText().equals("transaction-buffer-sub"))
                     .singleElement()
                     .asString()
                     .contains(spare);
