@@ -89,9 +89,10 @@ public final class FailureClassifier {
             Throwable failure, String log, String storage, LogGap rest, LogGap requested) {
         Throwable cause = unwrap(failure);
         String what = "log " + log + ": cannot read ledger " + rest.first().ledgerId() + " in " + storage;
-        Throwable named = TieredStorage.cause(storage, cause);
         FailureKind kind = kindOfOffloaded(cause);
         // The jclouds offloader reports any 404 as "No such ledger exists on Bookies".
+        boolean blamesBookies = kind == FailureKind.LEDGER_LOST && cause instanceof BKException;
+        Throwable named = TieredStorage.cause(storage, blamesBookies ? null : cause);
         return kind == FailureKind.LEDGER_LOST
                 ? new ObjectMissing(what + ": object not found", rest, named)
                 : kind.exception(

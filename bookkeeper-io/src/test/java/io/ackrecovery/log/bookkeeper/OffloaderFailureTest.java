@@ -88,6 +88,7 @@ class OffloaderFailureTest {
         try {
             ObjectMissing missing = Answers.failure(log.read(written.get(0), 1, 1_000), ObjectMissing.class);
             assertThat(missing).hasMessageEndingWith("in tiered-storage/ledgers: object not found");
+            assertThat(missing).rootCause().as("which findings quote").isNotInstanceOf(BKException.class);
             assertThat(ApprovedGaps.of(missing).toText())
                     .as("as earlier releases have stored its skip")
                     .isEqualTo("1 " + written.get(0).ledgerId());
