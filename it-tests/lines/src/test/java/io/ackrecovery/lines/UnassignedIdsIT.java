@@ -233,7 +233,7 @@ class UnassignedIdsIT {
 
         assertThat(shell().pasteRefused(
                                 "pulsar-admin ack-recovery end-transaction --abort --transaction '" + foreign + "'"))
-                .contains("find-hanging");
+                .contains("counter jumps far beyond this id", "ends only with --yes");
         assertThat(shell().paste(new HangingResource(broker)
                         .awaitHanging(foreign)
                         .at("/commands/1")
