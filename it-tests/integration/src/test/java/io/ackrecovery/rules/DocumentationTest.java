@@ -180,6 +180,8 @@ class DocumentationTest {
         // After a caret stands the prefix of several names.
         assertThat(inPages("(?<!\\^)\\b(?:PULSAR_PREFIX_)?(ackRecovery[A-Z]\\w+)"))
                 .filteredOn(name -> !reference.contains("<br>`" + name + "`"))
+                // The changelog tells users to delete it.
+                .filteredOn(name -> !name.equals("ackRecoveryCheckpointOpenAcks"))
                 // Properties of managed ledgers and cursors.
                 .containsExactly("ackRecoveryCommitted", "ackRecoveryTopic", "ackRecoveryTransactions");
     }

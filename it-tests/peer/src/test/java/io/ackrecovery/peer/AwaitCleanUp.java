@@ -24,7 +24,7 @@ public final class AwaitCleanUp {
     }
 
     public static void awaitCleanUp(CompletableFuture<?> commit) {
-        if (CurrentTest.is(TEST)) {
+        if (CallStack.has(TEST)) {
             await().until(() -> commit.isDone() && cleanUp.availablePermits() > 0);
         }
     }

@@ -21,7 +21,7 @@ public final class AwaitSecondHandle {
     }
 
     public static void awaitReplay(PendingAckHandle handle) {
-        if (CurrentTest.is(TEST)) {
+        if (CallStack.has(TEST)) {
             await().until(handle.pendingAckHandleFuture()::isDone);
         }
     }

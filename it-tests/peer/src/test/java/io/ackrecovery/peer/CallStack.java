@@ -1,11 +1,11 @@
 package io.ackrecovery.peer;
 
-final class CurrentTest {
+final class CallStack {
 
-    private CurrentTest() {}
+    private CallStack() {}
 
     /** Whether this thread runs the test method of that name. */
-    static boolean is(String method) {
+    static boolean has(String method) {
         return StackWalker.getInstance()
                 .walk(frames -> frames.anyMatch(frame -> frame.getMethodName().equals(method)));
     }
