@@ -130,6 +130,8 @@ class HangingIT {
         cases.acknowledge(FAR + "listed", transaction);
         loseAndSkip(beginning);
 
+        // Until the coordinator has loaded, the kind is in_doubt.
+        nearApi.awaitReport(report -> report.findValuesAsText("kind").contains("overdue"));
         JsonNode found = nearApi.awaitHanging(transaction.getTxnID());
         TxnMeta inCoordinator = near.broker()
                 .getTransactionMetadataStoreService()
