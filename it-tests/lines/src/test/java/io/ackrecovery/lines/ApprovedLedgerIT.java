@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.it.support.BrokerCluster;
-import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RecoveryResource;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.TransactionClient;
@@ -78,8 +77,8 @@ class ApprovedLedgerIT {
     @Test
     void thePropertyAloneSkipsNoLedgerThatExists() throws Exception {
         loadWhileUnavailable();
-        Pause.until(() -> recovery.get().path("attempts").asInt() > 5
-                || !recovery.get().path("gaps").isEmpty());
+        recovery.await(status ->
+                status.path("attempts").asInt() > 5 || !status.path("gaps").isEmpty());
 
         broker.tap().failReads(ledger, 0);
 

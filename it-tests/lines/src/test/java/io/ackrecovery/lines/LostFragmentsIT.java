@@ -136,7 +136,7 @@ class LostFragmentsIT {
             bookies.bookKeeper().deleteLedger(ledger);
             if (isLoading) {
                 // An attempt that has just checked the ledger opens the log without it.
-                Pause.until(() -> recovery.get().path("phase").asText().matches("stopped|recovered"));
+                recovery.await(status -> status.path("phase").asText().matches("stopped|recovered"));
                 if (recovery.get().path("skippable").asBoolean()) {
                     recovery.skip();
                 }

@@ -182,7 +182,7 @@ class HeldLocksIT {
         try (Consumer<Integer> other = ours.client().subscribe(owner.name, "other")) {
             PersistentTopic topic = topicOf(owner);
             ours.client().deliveredBefore(other, 7);
-            Pause.until(() -> recovery.get().path("lastCause").asText().contains("LogUnavailable"));
+            recovery.await(status -> status.path("lastCause").asText().contains("LogUnavailable"));
             try (HeldLocks locks =
                     new HeldLocks(List.of(ours.subscription(owner.name).getCursor()))) {
                 ours.tap().failReads(ofLog, 0);

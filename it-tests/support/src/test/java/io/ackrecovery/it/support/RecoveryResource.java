@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.awaitility.Awaitility;
 
 /** One recovery in the admin API of a broker. Blocking. */
@@ -47,12 +48,16 @@ public final class RecoveryResource {
         return await("recovered");
     }
 
-    /**
-     * Waits until the recovery has this phase. It may be absent for a moment while it starts over.
-     *
-     * @return the first answer that says so; asks without a pause, so that it is one from right after the change
-     */
     public JsonNode await(String phase) {
+        return await(status -> status.path("phase").asText().equals(phase));
+    }
+
+    /**
+     * Waits for a status. The recovery may be absent for a moment while it starts, and the answer then has none of its fields.
+     *
+     * @return the first such answer; asks without a pause, so that it is one from right after the change
+     */
+    public JsonNode await(Predicate<JsonNode> isExpected) {
         HttpRequest request = HttpRequest.newBuilder(URI.create(url)).build();
         return Awaitility.await()
                 .atMost(Pause.TIMEOUT)
@@ -60,7 +65,7 @@ public final class RecoveryResource {
                 .until(
                         () -> JSON.readTree(
                                 HTTP.send(request, BodyHandlers.ofString()).body()),
-                        answer -> answer.path("phase").asText().equals(phase));
+                        isExpected);
     }
 
     /** The diagnosis of this recovery's topic. */
