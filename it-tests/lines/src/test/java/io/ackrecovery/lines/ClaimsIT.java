@@ -198,6 +198,8 @@ class ClaimsIT {
 
     @Test
     void anAuditTakesNoIdOfALostEndForAForeignOne() throws Exception {
+        // The lost entries must be in one ledger, and earlier tests may have nearly filled the current one.
+        brokers.endLedgerOfCoordinator();
         TxnID empty = brokers.coordinators().begin(0);
         brokers.coordinators().update(empty, TxnStatus.OPEN, TxnStatus.ABORTING);
         ManagedLedger log = brokers.coordinators().managedLedger(0);
