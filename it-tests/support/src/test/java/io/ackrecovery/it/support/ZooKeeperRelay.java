@@ -138,9 +138,18 @@ public final class ZooKeeperRelay implements AutoCloseable {
         /** The first packet in each direction has no header. */
         private boolean hasRequestedSession;
 
+        /** An answer is lost. The connection lasts until the other awaited writes are answered, and passes nothing on. */
+        private boolean isBreaking;
+
         @Override
         public byte[] request(InputStream client) throws IOException {
-            byte[] packet = packet(client);
+            return onRequest(packet(client));
+        }
+
+        private synchronized byte[] onRequest(byte[] packet) throws IOException {
+            if (isBreaking) {
+                return new byte[0];
+            }
             if (hasRequestedSession) {
                 InputArchive in = contentOf(packet);
                 RequestHeader header = read(in, new RequestHeader());
@@ -173,7 +182,10 @@ public final class ZooKeeperRelay implements AutoCloseable {
 
         @Override
         public byte[] response(InputStream zooKeeper) throws IOException {
-            byte[] packet = packet(zooKeeper);
+            return onResponse(packet(zooKeeper));
+        }
+
+        private synchronized byte[] onResponse(byte[] packet) throws IOException {
             if (failing.remove(ByteBuffer.wrap(packet).getInt(Integer.BYTES))) {
                 ByteBuffer.wrap(packet).putInt(ERROR_OFFSET, Code.SYSTEMERROR.intValue());
             }
@@ -188,17 +200,19 @@ public final class ZooKeeperRelay implements AutoCloseable {
             }
             Awaited request = awaited.remove(header.getXid());
             if (request != null && header.getErr() == 0 && !(request.isBatch() && hasFailed(in))) {
-                boolean breaksConnection = false;
                 // One batch can have the writes of several losses.
                 for (Loss loss : losses) {
                     if (request.writes().stream().filter(loss.of()).anyMatch(loss.lost()::complete)) {
-                        breaksConnection |= !loss.becomesError();
+                        isBreaking |= !loss.becomesError();
                         ByteBuffer.wrap(packet).putInt(ERROR_OFFSET, Code.SYSTEMERROR.intValue());
                     }
                 }
-                if (breaksConnection) {
+            }
+            if (isBreaking) {
+                if (awaited.isEmpty()) {
                     throw new IOException("the answer is lost");
                 }
+                return new byte[0];
             }
             notifications.write(packet);
             byte[] all = notifications.toByteArray();
