@@ -60,6 +60,8 @@ class EarlyTerminationIT {
     private static CompletableFuture<?> terminateDuringTheWrite(RunningBroker broker, ZooKeeperRelay zooKeeper)
             throws Exception {
         ManagedLedgerImpl log = (ManagedLedgerImpl) broker.loaded(TOPIC).getManagedLedger();
+        // The send waits for the recovery, which can need that thread.
+        broker.loaded(TOPIC).getTransactionBuffer().checkIfTBRecoverCompletely().get();
         Transaction transaction = broker.client().begin();
         CompletableFuture<Void> answers = new CompletableFuture<>();
         try (Producer<Integer> producer = broker.client().producer(TOPIC)) {
