@@ -74,7 +74,7 @@ class TieredStorageIT {
     static void start(@TempDir Path folder) throws Exception {
         server = new S3Server(folder);
         gateway = new S3Gateway(server.url());
-        cluster = new BrokerCluster();
+        cluster = BrokerCluster.withFrequentFlushes(1);
         broker = cluster.run(BrokerCluster.OURS, conf -> {
             BrokerCluster.serveApi(conf);
             BrokerCluster.useDefaults(conf);

@@ -94,6 +94,14 @@ public final class BrokerCluster implements AutoCloseable {
         return new BrokerCluster(bookies, null, BookieSettings.quick().setGcWaitTime(3_000_000));
     }
 
+    /**
+     * For tests that fill a bookie's write cache many times. If an early flush finds that cache empty, BookKeeper starts no
+     * other, and rejects writes until its periodic one. That comes each second here, instead of each minute.
+     */
+    public static BrokerCluster withFrequentFlushes(int bookies) throws Exception {
+        return new BrokerCluster(bookies, null, BookieSettings.quick().setFlushInterval(1_000));
+    }
+
     /** Only the brokers that this class starts get the settings of the layout. */
     public static BrokerCluster with(MetadataLayout layout, int bookies, Path data) throws Exception {
         return new BrokerCluster(layout, bookies, data, null);
