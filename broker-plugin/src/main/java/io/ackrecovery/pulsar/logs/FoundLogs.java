@@ -13,16 +13,19 @@ import java.util.function.Predicate;
  */
 public final class FoundLogs<S> {
 
-    private final Map<S, TopicLog> found = new ConcurrentHashMap<>();
+    /** @param hasNoNamesake whether the lookup has seen that no other subscription has the log's name */
+    public record Found(TopicLog log, boolean hasNoNamesake) {}
+
+    private final Map<S, Found> found = new ConcurrentHashMap<>();
 
     /** @return whether the log exists */
-    public boolean keep(S subscription, Optional<TopicLog> log) {
+    public boolean keep(S subscription, Optional<Found> log) {
         log.ifPresentOrElse(exists -> found.put(subscription, exists), () -> found.remove(subscription));
         return log.isPresent();
     }
 
     /** Returns the log and removes it. */
-    public Optional<TopicLog> take(S subscription) {
+    public Optional<Found> take(S subscription) {
         return Optional.ofNullable(found.remove(subscription));
     }
 

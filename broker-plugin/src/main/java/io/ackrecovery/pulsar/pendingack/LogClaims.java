@@ -34,7 +34,7 @@ record LogClaims(PulsarService broker, BrokerSupervision recovery) {
     sealed interface Claim {
         /** Whether the subscription has claimed the log, or may claim it. */
         default boolean isExclusive() {
-            return this instanceof Exclusive;
+            return this instanceof NoNamesake || this instanceof Exclusive;
         }
 
         /** Whether several subscriptions have the log's name, and none has claimed it. */
@@ -42,6 +42,9 @@ record LogClaims(PulsarService broker, BrokerSupervision recovery) {
             return this instanceof Shared;
         }
     }
+
+    /** No other subscription has the log's name. */
+    record NoNamesake() implements Claim {}
 
     /** @param mayHaveOthers whether a namesake may have written the log on a stock broker, which ignores the claim */
     private record Exclusive(boolean mayHaveOthers) implements Claim {}
@@ -55,9 +58,8 @@ record LogClaims(PulsarService broker, BrokerSupervision recovery) {
     CompletableFuture<Claim> find(PersistentSubscription subscription) {
         SubscriptionName name = SubscriptionName.of(subscription);
         return existing(name.withSameLog())
-                .thenCompose(others -> others.isEmpty()
-                        ? CompletableFuture.completedFuture(new Exclusive(false))
-                        : read(name, others));
+                .thenCompose(others ->
+                        others.isEmpty() ? CompletableFuture.completedFuture(new NoNamesake()) : read(name, others));
     }
 
     private CompletableFuture<List<SubscriptionName>> existing(List<SubscriptionName> names) {

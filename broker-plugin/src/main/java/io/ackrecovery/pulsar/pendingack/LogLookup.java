@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.pendingack;
 
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.pulsar.logs.FoundLogs.Found;
 import io.ackrecovery.pulsar.logs.HandleExceptions;
 import io.ackrecovery.pulsar.logs.TopicLog;
 import io.ackrecovery.pulsar.pendingack.LogClaims.Claim;
@@ -26,11 +27,9 @@ final class LogLookup {
                         find(log),
                         () -> HandleExceptions.transientFailure(
                                 "Could not check whether log " + log.name() + " exists: timed out", null))
-                .thenCompose(found -> found.map(existing -> hasAsked
-                                ? CompletableFuture.completedFuture(true)
-                                : isNeeded(existing, live, recovery, mayStayClosed))
-                        .orElseGet(() -> CompletableFuture.completedFuture(false))
-                        .thenApply(isNeeded -> found.filter(existing -> isNeeded)))
+                .thenCompose(found -> found.isEmpty() || hasAsked
+                        ? CompletableFuture.completedFuture(found.map(existing -> new Found(existing, false)))
+                        : ifNeeded(found.get(), live, recovery, mayStayClosed))
                 .thenApply(found -> recovery.found().keep(live, found) || hasAsked)
                 .exceptionallyCompose(failure -> failUnlessLoading(live, Causes.unwrap(failure)));
     }
@@ -78,17 +77,21 @@ final class LogLookup {
      * also suits an idle log, and saves its opening, which creates a ledger. And it keeps a subscription without
      * transactions from taking the log of its namesake.
      */
-    private static CompletableFuture<Boolean> isNeeded(
+    private static CompletableFuture<Optional<Found>> ifNeeded(
             TopicLog log, LiveSubscription live, BrokerSupervision recovery, boolean mayStayClosed) {
         boolean hasStoredAll = mayStayClosed && live.hasStoredAll();
         return findClaim(live, log, recovery).thenCompose(claim -> {
+            CompletableFuture<Boolean> needed;
             if (claim.isShared()) {
-                return OwnRecords.mayExist(live, log, recovery);
+                needed = OwnRecords.mayExist(live, log, recovery);
+            } else if (mayStayClosed && claim.isExclusive()) {
+                needed = log.isIdle(recovery.settings(), recovery.batches(), !hasStoredAll)
+                        .thenApply(isIdle -> !isIdle);
+            } else {
+                needed = CompletableFuture.completedFuture(true);
             }
-            return mayStayClosed && claim.isExclusive()
-                    ? log.isIdle(recovery.settings(), recovery.batches(), !hasStoredAll)
-                            .thenApply(isIdle -> !isIdle)
-                    : CompletableFuture.completedFuture(true);
+            Found found = new Found(log, claim instanceof LogClaims.NoNamesake);
+            return needed.thenApply(isNeeded -> isNeeded ? Optional.of(found) : Optional.empty());
         });
     }
 

@@ -2,8 +2,10 @@ package io.ackrecovery.pulsar.pendingack;
 
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.checkpoint.LoadedCursors;
+import io.ackrecovery.pulsar.logs.FoundLogs.Found;
 import io.ackrecovery.pulsar.logs.HandleExceptions;
 import io.ackrecovery.pulsar.logs.TopicLog;
+import io.ackrecovery.pulsar.pendingack.LogClaims.Claim;
 import io.ackrecovery.pulsar.runtime.BrokerSupervision;
 import io.ackrecovery.pulsar.runtime.BrokerSupervisions;
 import io.ackrecovery.pulsar.runtime.Rehearsal;
@@ -81,12 +83,15 @@ public final class PluginProvider
             return CompletableFuture.failedFuture(reason.get());
         }
         BrokerSupervision recovery = BrokerSupervisions.of(live.broker());
-        TopicLog log = recovery.found().take(live).orElseGet(live::log);
+        Found found = recovery.found().take(live).orElseGet(() -> new Found(live.log(), false));
+        TopicLog log = found.log();
         Supplier<CompletableFuture<PendingAckStore>> stockStore = () -> stock.newPendingAckStore(subscription);
         SubscriptionLoadRequest load = new SubscriptionLoadRequest(live, log, recovery, running, stockStore);
-        return LogLookup.findClaim(live, log, recovery)
-                .thenCompose(claim ->
-                        LogLookup.claims(live, recovery).newStore(subscription, claim, load::start, stockStore));
+        CompletableFuture<Claim> claimed = found.hasNoNamesake()
+                ? CompletableFuture.completedFuture(new LogClaims.NoNamesake())
+                : LogLookup.findClaim(live, log, recovery);
+        return claimed.thenCompose(
+                claim -> LogLookup.claims(live, recovery).newStore(subscription, claim, load::start, stockStore));
     }
 
     /** Returns the admin API of a broker. */

@@ -10,8 +10,14 @@ class FoundLogsTest {
 
     private final FoundLogs<Object> found = new FoundLogs<>();
     private final Object subscription = new Object();
-    private final TopicLog log = new TopicLog(
-            null, TopicName.get("topic"), TopicName.get("topic-sub__transaction_pending_ack"), "log", Optional.empty());
+    private final FoundLogs.Found log = new FoundLogs.Found(
+            new TopicLog(
+                    null,
+                    TopicName.get("topic"),
+                    TopicName.get("topic-sub__transaction_pending_ack"),
+                    "log",
+                    Optional.empty()),
+            true);
 
     @Test
     void aFoundLogIsReturnedOnce() {

@@ -149,7 +149,11 @@ class FailedReadsIT {
             };
         });
 
-        assertThat(failed).contains("/ack-recovery/losses").anyMatch(path -> path.endsWith("/eu-sub"));
+        assertThat(failed).contains("/ack-recovery/losses");
+        assertThat(failed)
+                .as("one look for the namesake")
+                .filteredOn(path -> path.endsWith("/eu-sub"))
+                .hasSize(1);
     }
 
     @Test
