@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.logs;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -18,9 +19,16 @@ public final class FoundLogs<S> {
 
     private final Map<S, Found> found = new ConcurrentHashMap<>();
 
-    /** @return whether the log exists */
-    public boolean keep(S subscription, Optional<Found> log) {
-        log.ifPresentOrElse(exists -> found.put(subscription, exists), () -> found.remove(subscription));
+    /**
+     * @param hasBegun whether the handle has begun to load. Only a retry would take the log then, when it is outdated
+     * @return whether the log exists
+     */
+    public boolean keep(S subscription, Optional<Found> log, BooleanSupplier hasBegun) {
+        log.ifPresent(exists -> found.put(subscription, exists));
+        // In this order, a handle that begins to load meanwhile leaves nothing behind.
+        if (log.isEmpty() || hasBegun.getAsBoolean()) {
+            found.remove(subscription);
+        }
         return log.isPresent();
     }
 

@@ -7,6 +7,7 @@ import io.ackrecovery.pulsar.logs.TopicLog;
 import io.ackrecovery.pulsar.pendingack.LogClaims.Claim;
 import io.ackrecovery.pulsar.runtime.BrokerSupervision;
 import io.ackrecovery.supervisor.policy.Causes;
+import java.util.EnumSet;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotReadyException;
@@ -30,7 +31,7 @@ final class LogLookup {
                 .thenCompose(found -> found.isEmpty() || hasAsked
                         ? CompletableFuture.completedFuture(found.map(existing -> new Found(existing, false)))
                         : ifNeeded(found.get(), live, recovery, mayStayClosed))
-                .thenApply(found -> recovery.found().keep(live, found) || hasAsked)
+                .thenApply(found -> recovery.found().keep(live, found, () -> hasBegunToLoad(live)) || hasAsked)
                 .exceptionallyCompose(failure -> failUnlessLoading(live, Causes.unwrap(failure)));
     }
 
@@ -41,6 +42,12 @@ final class LogLookup {
     private static boolean hasAskedForStore(LiveSubscription live) {
         PendingAckHandleImpl handle = live.handle();
         return handle != null && handle.checkIfPendingAckStoreInit();
+    }
+
+    /** False for a closed handle, which is answered only if its log is kept. */
+    private static boolean hasBegunToLoad(LiveSubscription live) {
+        PendingAckHandleImpl handle = live.handle();
+        return handle != null && EnumSet.of(State.Initializing, State.Ready).contains(handle.getState());
     }
 
     /** Pulsar reports a failed lookup of policies with an exception that a handle would never retry. */

@@ -21,7 +21,7 @@ class FoundLogsTest {
 
     @Test
     void aFoundLogIsReturnedOnce() {
-        assertThat(found.keep(subscription, Optional.of(log))).isTrue();
+        assertThat(found.keep(subscription, Optional.of(log), () -> false)).isTrue();
 
         assertThat(found.take(new Object())).isEmpty();
         assertThat(found.take(subscription)).contains(log);
@@ -30,20 +30,37 @@ class FoundLogsTest {
 
     @Test
     void aLogThatNoLongerExistsIsRemoved() {
-        found.keep(subscription, Optional.of(log));
+        found.keep(subscription, Optional.of(log), () -> false);
 
-        assertThat(found.keep(subscription, Optional.empty())).isFalse();
+        assertThat(found.keep(subscription, Optional.empty(), () -> false)).isFalse();
+        assertThat(found.take(subscription)).isEmpty();
+    }
+
+    @Test
+    void aLogIsNotKeptForTheRetryOfAHandleThatIsLoading() {
+        assertThat(found.keep(subscription, Optional.of(log), () -> true)).isTrue();
+
+        assertThat(found.take(subscription)).isEmpty();
+    }
+
+    @Test
+    void aHandleThatBeginsToLoadDuringTheCheckGetsTheLog() {
+        found.keep(subscription, Optional.of(log), () -> {
+            assertThat(found.take(subscription)).contains(log);
+            return true;
+        });
+
         assertThat(found.take(subscription)).isEmpty();
     }
 
     @Test
     void logsThatWereNotTakenCanBeRemoved() {
-        found.keep(subscription, Optional.of(log));
+        found.keep(subscription, Optional.of(log), () -> false);
 
         found.removeIf(other -> other != subscription);
         assertThat(found.take(subscription)).contains(log);
 
-        found.keep(subscription, Optional.of(log));
+        found.keep(subscription, Optional.of(log), () -> false);
         found.removeIf(same -> same == subscription);
         assertThat(found.take(subscription)).isEmpty();
     }
