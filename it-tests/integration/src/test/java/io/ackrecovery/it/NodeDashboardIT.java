@@ -284,6 +284,21 @@ class NodeDashboardIT {
     }
 
     @Test
+    void aNodeThatStopsLeavesItsRecoveriesOnThePage() throws Exception {
+        open("");
+        // The node's stop waits for this attempt, which leaves time to send events.
+        storage = new CompletableFuture<>();
+        send(LOST_LEDGER, "retry");
+        page.await("#retry-all", "Retry 2");
+
+        node.close();
+
+        page.await("#connection", "Not up to date");
+        assertThat(browser.text(".phase-filter[data-phase=recovered] b")).isEqualTo(String.valueOf(LOGS - 3));
+        assertThat(browser.text("#scroll")).contains(CORRUPT_ENTRY, LOST_LAST_LEDGER);
+    }
+
+    @Test
     void aMissingOrWrongTokenGetsAdviceForThePage() throws Exception {
         startNode("");
         browser.show(390, 700, false);

@@ -139,11 +139,12 @@ public final class LogWatchNode implements AutoCloseable {
         return server.address();
     }
 
-    /** Leaves the cluster, closes all recoveries and stops the admin server. Waits for at most 4 s. */
+    /** Stops the admin server, leaves the cluster and closes all recoveries. Waits for at most 4 s. */
     @Override
     public void close() {
-        Await.termination(service.stop(CLOSE_TIMEOUT), CLOSE_TIMEOUT.multipliedBy(2));
+        // First, or an open dashboard would show that no recovery is left.
         server.close();
+        Await.termination(service.stop(CLOSE_TIMEOUT), CLOSE_TIMEOUT.multipliedBy(2));
         metrics.close();
     }
 }
