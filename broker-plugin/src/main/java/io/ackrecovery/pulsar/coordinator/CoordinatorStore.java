@@ -97,8 +97,8 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
     private final StoredDecisions decisions;
     private final StoredKeptIds keptIds;
     private final UsedLedger usedLedger;
+    private final FirstAppends firstAppends;
     private volatile Losses losses = Losses.NONE;
-    private volatile FirstAppends firstAppends;
     private volatile KeptIds kept = KeptIds.NONE;
     private volatile long highestDecided = -1;
     private long highestAppended = -1;
@@ -115,13 +115,18 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
             TxnLogBufferedWriterConfig writer,
             Timer timer) {
         super(id, factory, config, writer, timer, StockInternals.coordinatorWriterMetrics());
-        ids = new TransactionNumbers(
-                LogKind.logOfCoordinator(id.getId()), new StoredLosses(broker.getLocalMetadataStore()));
+        String log = LogKind.logOfCoordinator(id.getId());
+        ids = new TransactionNumbers(log, new StoredLosses(broker.getLocalMetadataStore()));
         config.setManagedLedgerInterceptor(ids);
         decisions = StoredDecisions.of(broker);
         commits = new StoredCommits(decisions);
         keptIds = StoredKeptIds.of(broker, id.getId());
-        usedLedger = new UsedLedger(broker.getLocalMetadataStore(), LogKind.logOfCoordinator(id.getId()));
+        usedLedger = new UsedLedger(broker.getLocalMetadataStore(), log);
+        firstAppends = new FirstAppends(
+                log,
+                usedLedger::replaceBy,
+                () -> released,
+                delay -> CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run));
         forgotten = new ForgottenTransactions(broker.getLocalMetadataStore(), id.getId());
         tracker = new Tracker(recovered);
         Set<Guard> guards = BrokerSupervisions.guards(broker);
@@ -180,13 +185,6 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
     CompletableFuture<TransactionMetadataStore> open(LogParts opened, CoordinatorLoadRequest request) {
         parts = opened;
         load = request;
-        String log = opened.managedLedger().getName();
-        firstAppends = new FirstAppends(
-                log,
-                usedLedger::replaceBy,
-                () -> released,
-                delay ->
-                        CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, request.calls()::run));
         return initialize().thenCompose(none -> {
             if (getManagedLedger() != opened.managedLedger()) {
                 throw new IllegalStateException("the log was closed while it was opened");
@@ -239,12 +237,13 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
         TxnId transaction = new TxnId(record.getTxnidMostBits(), record.getTxnidLeastBits());
         boolean ends = record.hasNewStatus()
                 && (record.getNewStatus() == TxnStatus.COMMITTED || record.getNewStatus() == TxnStatus.ABORTED);
-        CompletableFuture<Position> appended =
-                firstAppends.append(() -> super.append(record.setMaxLocalTxnId(highestAppended)));
-        return ends
-                ? appended.thenCompose(
-                        position -> forgotten.onEnded(transaction).thenApply(removed -> position))
-                : appended;
+        return super.append(record.setMaxLocalTxnId(highestAppended)).thenApply(position -> {
+            firstAppends.onAppended(position.getLedgerId());
+            if (ends) {
+                forgotten.onEnded(transaction);
+            }
+            return position;
+        });
     }
 
     @Override

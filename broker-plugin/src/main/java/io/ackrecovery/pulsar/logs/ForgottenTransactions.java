@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import org.apache.pulsar.metadata.api.MetadataStore;
 import org.apache.pulsar.metadata.api.Stat;
@@ -50,11 +51,11 @@ public final class ForgottenTransactions {
         return lastRead;
     }
 
-    /** Removes a transaction that was read. Never fails: after a failure, the next load lists the transaction again. */
-    public CompletableFuture<Void> onEnded(TxnId transaction) {
-        return lastRead.contains(transaction)
-                ? remove(List.of(transaction)).handle((removed, failure) -> null)
-                : completedFuture(null);
+    /** Removes a transaction that was read, in the background. After a failure, the next load lists it again. */
+    public void onEnded(TxnId transaction) {
+        if (lastRead.contains(transaction)) {
+            Future<?> unused = remove(List.of(transaction));
+        }
     }
 
     /** Stores those that belong to this coordinator. They take effect at its next load. */

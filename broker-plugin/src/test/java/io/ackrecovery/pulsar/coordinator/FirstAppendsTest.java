@@ -1,6 +1,5 @@
 package io.ackrecovery.pulsar.coordinator;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayDeque;
@@ -8,61 +7,51 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import org.apache.bookkeeper.mledger.Position;
-import org.apache.bookkeeper.mledger.PositionFactory;
 import org.junit.jupiter.api.Test;
 
 class FirstAppendsTest {
 
     private final List<Long> written = new ArrayList<>();
     private final Queue<CompletableFuture<Void>> writes = new ArrayDeque<>();
-    private final List<String> answered = new ArrayList<>();
     private boolean isClosed;
     private final FirstAppends appends = new FirstAppends("log", this::write, () -> isClosed, delay -> Runnable::run);
 
     @Test
-    void eachLedgerIsStoredOnceAndTheAnswersKeepTheirOrder() {
-        append(3, 0);
-        append(3, 1);
-        append(4, 0);
-        append(4, 1);
-        assertThat(answered).isEmpty();
-
+    void eachLedgerIsStoredOnce() {
+        appends.onAppended(3);
+        appends.onAppended(3);
         writes.remove().complete(null);
-        assertThat(answered).containsExactly("3:0", "3:1");
+        appends.onAppended(3);
+        appends.onAppended(4);
         writes.remove().complete(null);
-        append(4, 2);
+        appends.onAppended(3);
 
-        assertThat(answered).containsExactly("3:0", "3:1", "4:0", "4:1", "4:2");
         assertThat(written).containsExactly(3L, 4L);
     }
 
     @Test
-    void aRecordInTheLogFailsOnlyWhenTheLogIsClosed() {
-        CompletableFuture<?> first = append(3, 0);
-        CompletableFuture<?> second = append(3, 1);
+    void ofTheLedgersThatBeginDuringAWriteOnlyTheNewestIsStored() {
+        appends.onAppended(3);
+        appends.onAppended(4);
+        appends.onAppended(5);
+        assertThat(written).containsExactly(3L);
 
-        writes.remove().completeExceptionally(new IllegalStateException("down"));
-        assertThat(first).isNotDone();
-        isClosed = true;
-        writes.remove().completeExceptionally(new IllegalStateException("down"));
+        writes.remove().complete(null);
+        writes.remove().complete(null);
 
-        assertThat(List.of(first, second)).allMatch(CompletableFuture::isCompletedExceptionally);
-        assertThat(writes).isEmpty();
+        assertThat(written).containsExactly(3L, 5L);
     }
 
     @Test
-    void aFullQueueRefusesARecordBeforeItIsWritten() {
-        for (int entry = 0; entry < FirstAppends.MAX_WAITING; entry++) {
-            append(3, entry);
-        }
+    void aFailedWriteIsRepeatedWithTheNewestLedgerUntilTheLogIsClosed() {
+        appends.onAppended(3);
+        writes.remove().completeExceptionally(new IllegalStateException("down"));
+        appends.onAppended(4);
+        writes.remove().completeExceptionally(new IllegalStateException("down"));
+        isClosed = true;
+        writes.remove().completeExceptionally(new IllegalStateException("down"));
 
-        assertThat(appends.append(() -> {
-                    throw new AssertionError("written");
-                }))
-                .isCompletedExceptionally();
-        writes.remove().complete(null);
-        assertThat(answered).hasSize(FirstAppends.MAX_WAITING);
+        assertThat(written).containsExactly(3L, 3L, 4L);
     }
 
     private CompletableFuture<?> write(long ledger) {
@@ -70,10 +59,5 @@ class FirstAppendsTest {
         written.add(ledger);
         writes.add(write);
         return write;
-    }
-
-    private CompletableFuture<?> append(long ledger, long entry) {
-        Position position = PositionFactory.create(ledger, entry);
-        return appends.append(() -> completedFuture(position)).thenAccept(at -> answered.add(at.toString()));
     }
 }

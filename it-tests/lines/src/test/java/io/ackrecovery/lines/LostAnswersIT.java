@@ -299,6 +299,7 @@ class LostAnswersIT {
 
         TxnID first = coordinators.begin(id);
 
+        ANSWERS.await();
         assertThat(store.get(path).get().orElseThrow().getValue())
                 .asString()
                 .isEqualTo(String.valueOf(coordinators.ledgers(id).get(0)));
