@@ -87,7 +87,7 @@ public final class GapPreviews implements LossPreviews {
         LossPreview.Coverage coverage = LossPreview.Coverage.COMPLETE;
         if (survey.isReading() || !survey.endedBy().isEmpty()) {
             coverage = survey.isReading() ? LossPreview.Coverage.READING : LossPreview.Coverage.PARTIAL;
-            notes.add(0, LossPreview.INCOMPLETE + (survey.isReading() ? STILL_READING : survey.endedBy()));
+            notes.add(0, LossPreview.INCOMPLETE + (survey.endedBy().isEmpty() ? STILL_READING : survey.endedBy()));
             notes.add(1, UNREAD_ENTRIES);
         }
         List<Affected> affected = Stream.concat(

@@ -15,7 +15,7 @@ import java.util.List;
  * @param entriesBefore number of entries read before the gap
  * @param entriesAfter number of entries read after the gap
  * @param isReadableAgain whether the lost data can be read again, so that a retry is enough; the survey then ends at the gap
- * @param endedBy why reading ended early: a failed read or a limit; empty if it did not
+ * @param endedBy why reading ended early, at a failed read or a limit, or why it has not begun; otherwise empty
  * @param isReading whether the log is still being read
  */
 record GapSurvey(

@@ -30,7 +30,9 @@ final class RunningSurvey {
             Set<LogPosition> scattered,
             GapSurvey.Limits limits,
             Executor executor) {
-        opened = logs.open(name, Set.of(gap.first().ledgerId())).toCompletableFuture();
+        // An open that throws must end this survey too, or it would keep its turn.
+        opened = CompletableFuture.completedFuture(name)
+                .thenCompose(log -> logs.open(log, Set.of(gap.first().ledgerId())));
         reader = new GapSurveyReader(gap, scattered, limits, executor);
         finished = reader.run(opened).whenComplete((done, failure) -> stop());
     }

@@ -5,17 +5,21 @@ import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.PendingAckLogs;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a survey outlast the request that has begun it, so that a repeated request gets more. A finished survey is handed
- * out once, because the data may be restored afterwards; only the audit line of a skip gets it again. Thread-safe; its
- * lock is taken before that of a survey.
+ * out once, because the data may be restored afterwards; only the audit line of a skip gets it again.
+ *
+ * <p>Surveys beyond the limit wait for their turn, in the order of their first requests. A waiting one holds neither a
+ * handle nor records, and a log has at most one. Thread-safe; its lock is taken before that of a survey.
  */
 final class Surveys {
 
@@ -27,20 +31,43 @@ final class Surveys {
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
 
+    /** Results that no request has fetched yet hold memory, so they are limited too. */
+    private static final int RESULTS_PER_RUNNING = 4;
+
+    private static final GapSurvey WAITING = new GapSurvey(
+            List.of(),
+            List.of(),
+            0,
+            0,
+            false,
+            "it waits for the previews of other logs (" + PreviewSettings.KEY_MAX_RUNNING
+                    + "). Request it again within a minute to keep its turn.",
+            true);
+
     private static final class Kept {
         final LogGap gap;
         final Set<LogPosition> scattered;
-        final RunningSurvey survey;
-        final CompletableFuture<GapSurvey> answer;
+        final CompletableFuture<GapSurvey> answer = new CompletableFuture<>();
+
+        /** Null until its turn. */
+        volatile @Nullable RunningSurvey survey;
+
         volatile boolean isSkipped;
         int waiting;
         long lastRequest;
 
-        Kept(LogGap gap, Set<LogPosition> scattered, RunningSurvey survey) {
+        Kept(LogGap gap, Set<LogPosition> scattered) {
             this.gap = gap;
             this.scattered = scattered;
-            this.survey = survey;
-            answer = survey.finished().copy();
+        }
+
+        boolean hasBegun() {
+            return survey != null;
+        }
+
+        boolean isRunning() {
+            RunningSurvey begun = survey;
+            return begun != null && !begun.finished().isDone();
         }
 
         boolean isOf(LogGap otherGap, Set<LogPosition> otherScattered) {
@@ -48,7 +75,8 @@ final class Surveys {
         }
 
         GapSurvey soFar() {
-            GapSurvey found = survey.soFar();
+            RunningSurvey begun = survey;
+            GapSurvey found = begun == null ? WAITING : begun.soFar();
             return isSkipped ? found.endedEarly("the gap was skipped before the whole log was read.") : found;
         }
     }
@@ -59,10 +87,10 @@ final class Surveys {
     private final PreviewSettings settings;
     private final Executor executor;
 
-    /** By log, the least recently requested first. */
+    /** By log, in the order of their first requests. */
     private final Map<String, Kept> kept = new LinkedHashMap<>();
 
-    /** The last survey that was handed out, by log, the oldest first. At most as many as may run. */
+    /** The last survey that was handed out, by log, the oldest first. At most {@link #maxResults}. */
     private final Map<String, Finished> handedOut = new LinkedHashMap<>();
 
     private long requests;
@@ -73,14 +101,9 @@ final class Surveys {
         this.executor = executor;
     }
 
-    /** The finished survey, or what it has found at the timeout. Fails only if too many requests wait for other logs. */
+    /** The finished survey, or what it has found at the timeout. Never fails. */
     CompletableFuture<GapSurvey> of(String log, LogGap gap, Set<LogPosition> scattered) {
-        Optional<Kept> joined = join(log, gap, scattered);
-        if (joined.isEmpty()) {
-            return CompletableFuture.failedFuture(new IllegalStateException("too many previews are running ("
-                    + PreviewSettings.KEY_MAX_RUNNING + "); try again in a few seconds"));
-        }
-        Kept entry = joined.get();
+        Kept entry = join(log, gap, scattered);
         return entry.answer
                 .thenApply(Optional::of)
                 .completeOnTimeout(Optional.empty(), settings.timeout().toMillis(), TimeUnit.MILLISECONDS)
@@ -107,33 +130,41 @@ final class Surveys {
         }
     }
 
-    private synchronized Optional<Kept> join(String log, LogGap gap, Set<LogPosition> scattered) {
-        Kept entry = kept.remove(log);
-        if (entry != null && !entry.isOf(gap, scattered)) {
-            entry.survey.stop();
-            entry = null;
+    private synchronized Kept join(String log, LogGap gap, Set<LogPosition> scattered) {
+        Kept earlier = kept.get(log);
+        if (earlier != null && !earlier.isOf(gap, scattered)) {
+            drop(log, earlier);
         }
-        if (entry == null) {
-            if (!makeRoom()) {
-                return Optional.empty();
-            }
-            GapSurvey.Limits limits = new GapSurvey.Limits(settings.maxEntries(), READ_TIMEOUT);
-            entry = new Kept(gap, scattered, new RunningSurvey(logs, log, gap, scattered, limits, executor));
-        }
+        Kept entry = kept.computeIfAbsent(log, first -> new Kept(gap, scattered));
         entry.waiting++;
         entry.lastRequest = ++requests;
-        kept.put(log, entry);
-        return Optional.of(entry);
+        beginWaiting();
+        return entry;
     }
 
-    private boolean makeRoom() {
-        if (kept.size() >= settings.maxRunning()) {
-            kept.entrySet().stream()
-                    .filter(each -> each.getValue().waiting == 0)
-                    .findFirst()
-                    .ifPresent(idle -> drop(idle.getKey(), idle.getValue()));
+    /** A running survey never gives way: logs that are requested in turn would then all start over for ever. */
+    private synchronized void beginWaiting() {
+        while (kept.values().stream().filter(Kept::isRunning).count() < settings.maxRunning()
+                && kept.values().stream().filter(Kept::hasBegun).count() < maxResults()) {
+            Optional<Map.Entry<String, Kept>> next = kept.entrySet().stream()
+                    .filter(each -> !each.getValue().hasBegun())
+                    .findFirst();
+            if (next.isEmpty()) {
+                return;
+            }
+            begin(next.get().getKey(), next.get().getValue());
         }
-        return kept.size() < settings.maxRunning();
+    }
+
+    private void begin(String log, Kept entry) {
+        GapSurvey.Limits limits = new GapSurvey.Limits(settings.maxEntries(), READ_TIMEOUT);
+        RunningSurvey survey = new RunningSurvey(logs, log, entry.gap, entry.scattered, limits, executor);
+        entry.survey = survey;
+        survey.finished().thenAccept(entry.answer::complete).thenRunAsync(this::beginWaiting, executor);
+    }
+
+    private int maxResults() {
+        return RESULTS_PER_RUNNING * settings.maxRunning();
     }
 
     private synchronized void leave(String log, Kept entry, Optional<GapSurvey> found) {
@@ -154,7 +185,7 @@ final class Surveys {
         long request = entry.lastRequest;
         handedOut.remove(log);
         handedOut.put(log, new Finished(entry.gap, entry.scattered, survey, request));
-        if (handedOut.size() > settings.maxRunning()) {
+        if (handedOut.size() > maxResults()) {
             handedOut.remove(handedOut.keySet().iterator().next());
         }
         CompletableFuture.delayedExecutor(KEPT_FOR_SKIP.toMillis(), TimeUnit.MILLISECONDS, executor)
@@ -173,8 +204,10 @@ final class Surveys {
     }
 
     private void drop(String log, Kept entry) {
-        if (kept.remove(log, entry) && !entry.survey.finished().isDone()) {
-            entry.survey.stop();
+        RunningSurvey begun = entry.survey;
+        if (kept.remove(log, entry) && begun != null && !begun.finished().isDone()) {
+            begun.stop();
         }
+        beginWaiting();
     }
 }

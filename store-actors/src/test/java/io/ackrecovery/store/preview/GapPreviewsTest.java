@@ -20,7 +20,10 @@ import io.ackrecovery.supervisor.status.LossPreview;
 import io.ackrecovery.supervisor.status.LossPreview.Effect;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -167,12 +170,12 @@ class GapPreviewsTest {
                 RecoveryPhase.RECOVERING,
                 new LedgerLost("gone", losses.of(LOG).orElseThrow(), null),
                 new Verdict.Stop());
-        assertThat(previews.of("other").toCompletableFuture())
-                .failsWithin(1, TimeUnit.SECONDS)
-                .withThrowableThat()
-                .withMessageContaining("ack-recovery.preview.max-running");
+        CompletableFuture<Optional<LossPreview>> second = previews.of("other").toCompletableFuture();
+        assertThat(second).isNotDone();
+        assertThat(logs.calls("other", Call.OPEN)).isZero();
         hold.release();
         assertThat(await(first)).isPresent();
+        assertThat(await(second)).isPresent();
         assertThat(await(ask())).isPresent();
     }
 
@@ -197,19 +200,52 @@ class GapPreviewsTest {
     }
 
     @Test
-    void aPreviewForWhichNoRequestWaitsGivesWayToAnother() {
-        GapPreviews impatient = previews("timeout = 100ms, max-running = 1");
-        appendLedgersAndHoldTheSecondRead();
-        await(impatient.of(LOG).toCompletableFuture());
-        losses.attemptFailed(
-                "other",
-                1,
-                RecoveryPhase.RECOVERING,
-                new LedgerLost("gone", losses.of(LOG).orElseThrow(), null),
-                new Verdict.Stop());
+    void longPreviewsThatAreRequestedInTurnAllCompleteAndReadTheirLogsOnce() {
+        GapPreviews impatient = previews("timeout = 100ms, max-running = 2");
+        Map<String, Fault.Hold> slow = new LinkedHashMap<>();
+        for (int number = 0; number < 6; number++) {
+            slow.put("log" + number, loseAndHoldTheFirstRead("log" + number));
+        }
 
-        assertThat(await(impatient.of("other").toCompletableFuture())).isPresent();
+        List<String> open = new ArrayList<>(slow.keySet());
+        while (!open.isEmpty()) {
+            for (String log : open) {
+                LossPreview preview =
+                        await(impatient.of(log).toCompletableFuture()).orElseThrow();
+                assertThat(preview.coverage()).isEqualTo(LossPreview.Coverage.READING);
+                assertThat(logs.openHandles()).isLessThanOrEqualTo(2);
+            }
+            String first = open.remove(0);
+            slow.get(first).release();
+            LossPreview done = await(impatient.of(first).toCompletableFuture()).orElseThrow();
+            assertThat(done.coverage()).as(first).isEqualTo(LossPreview.Coverage.COMPLETE);
+            assertThat(done.transactionCount()).isEqualTo(1);
+            assertThat(logs.calls(first, Call.OPEN)).as("opens of %s", first).isEqualTo(1);
+        }
         assertThat(logs.openHandles()).isZero();
+    }
+
+    @Test
+    void resultsThatNoRequestFetchesAreLimited() {
+        GapPreviews impatient = previews("timeout = 100ms, max-running = 1");
+        for (int number = 0; number < 4; number++) {
+            Fault.Hold slow = loseAndHoldTheFirstRead("log" + number);
+            await(impatient.of("log" + number).toCompletableFuture());
+            slow.release();
+        }
+        loseAndHoldTheFirstRead("last").release();
+
+        assertThat(await(impatient.of("last").toCompletableFuture())
+                        .orElseThrow()
+                        .notes())
+                .first()
+                .asString()
+                .contains("waits for the previews of other logs", "ack-recovery.preview.max-running");
+        await(impatient.of("log0").toCompletableFuture());
+        assertThat(await(impatient.of("last").toCompletableFuture())
+                        .orElseThrow()
+                        .coverage())
+                .isEqualTo(LossPreview.Coverage.COMPLETE);
     }
 
     @Test
@@ -295,6 +331,14 @@ class GapPreviewsTest {
         return hold;
     }
 
+    private Fault.Hold loseAndHoldTheFirstRead(String log) {
+        logs.append(log, PendingAckRecordFormat.encode(ack(1, 1)));
+        lose(log, ack(2, 2));
+        Fault.Hold hold = Fault.hold();
+        logs.on(log, Call.READ, 1, hold);
+        return hold;
+    }
+
     private GapPreviews previews(String settings) {
         return new GapPreviews(
                 losses,
@@ -323,14 +367,18 @@ class GapPreviewsTest {
 
     /** Appends the record in a separate ledger and deletes that ledger. */
     private void lose(PendingAckRecord record) {
-        logs.roll(LOG);
-        append(record);
-        List<Long> ledgers = logs.ledgers(LOG);
+        lose(LOG, record);
+    }
+
+    private void lose(String log, PendingAckRecord record) {
+        logs.roll(log);
+        logs.append(log, PendingAckRecordFormat.encode(record));
+        List<Long> ledgers = logs.ledgers(log);
         long lost = ledgers.get(ledgers.size() - 1);
-        logs.roll(LOG);
-        logs.deleteLedger(LOG, lost);
+        logs.roll(log);
+        logs.deleteLedger(log, lost);
         LogGap gap = new LogGap(new LogPosition(lost, 0), new LogPosition(lost + 1, 0), 1);
-        losses.attemptFailed(LOG, 1, RecoveryPhase.RECOVERING, new LedgerLost("gone", gap, null), new Verdict.Stop());
+        losses.attemptFailed(log, 1, RecoveryPhase.RECOVERING, new LedgerLost("gone", gap, null), new Verdict.Stop());
     }
 
     private static <T> T await(CompletableFuture<T> answer) {
