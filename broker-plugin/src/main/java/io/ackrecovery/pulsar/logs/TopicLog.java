@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.bookkeeper.client.BookKeeper;
@@ -138,13 +139,18 @@ public record TopicLog(
      * Passes on what opens this log, with the client of its storage; empty if it is not stored in BookKeeper.
      *
      * @param ofTopic looks up the configuration of the topic, if the log does not exist
+     * @param adjust changes the configuration that was found
      */
     public <T> CompletableFuture<Optional<T>> logs(
             BatchReads batches,
             Supplier<CompletableFuture<ManagedLedgerConfig>> ofTopic,
+            Consumer<ManagedLedgerConfig> adjust,
             BiFunction<ManagedLedgerLogs, BookKeeper, T> use) {
         return ledgers(ofTopic)
-                .thenApply(found -> found.map(ledgers -> use.apply(logs(batches, ledgers), ledgers.client())));
+                .thenApply(found -> found.map(ledgers -> {
+                    adjust.accept(ledgers.config());
+                    return use.apply(logs(batches, ledgers), ledgers.client());
+                }));
     }
 
     private ManagedLedgerLogs logs(BatchReads batches, Ledgers ledgers) {

@@ -2,7 +2,6 @@ package io.ackrecovery.pulsar.pendingack;
 
 import io.ackrecovery.log.LogNaming;
 import io.ackrecovery.log.internal.StoredKeys;
-import io.ackrecovery.log.internal.writes.LogProperties;
 import io.ackrecovery.pulsar.logs.RefusedSubscriptions;
 import io.ackrecovery.pulsar.logs.SubscriptionName;
 import io.ackrecovery.pulsar.runtime.BrokerSupervision;
@@ -11,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.apache.bookkeeper.mledger.ManagedLedger;
+import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.ManagedLedgerFactory;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
@@ -96,7 +95,7 @@ record LogClaims(PulsarService broker, BrokerSupervision recovery) {
     /**
      * Creates the store that the claim allows. Never takes a log from a subscription that uses it in this broker.
      *
-     * @param supervised must {@link #persist} the claim
+     * @param supervised must {@link #claim} the log
      * @param stock for a shared log, from which the plug-in must not delete anything
      */
     CompletableFuture<PendingAckStore> newStore(
@@ -134,13 +133,11 @@ record LogClaims(PulsarService broker, BrokerSupervision recovery) {
         return new LiveSubscription(subscription).closedReason().isEmpty();
     }
 
-    /** Writes once per log, and only if another subscription can have its name. */
-    static CompletableFuture<Void> persist(PersistentSubscription subscription, ManagedLedger log) {
+    /** Lets the log's next opening store the claim, if another subscription can have its name. */
+    static void claim(PersistentSubscription subscription, ManagedLedgerConfig ofLog) {
         SubscriptionName name = SubscriptionName.of(subscription);
-        if (name.topic().equals(log.getProperties().get(PROPERTY))
-                || name.withSameLog().isEmpty()) {
-            return CompletableFuture.completedFuture(null);
+        if (!name.withSameLog().isEmpty()) {
+            ofLog.setManagedLedgerInterceptor(new ClaimOnOpen(name.topic()));
         }
-        return LogProperties.set(log, PROPERTY, name.topic());
     }
 }

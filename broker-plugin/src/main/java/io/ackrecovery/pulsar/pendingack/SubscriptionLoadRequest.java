@@ -139,9 +139,9 @@ final class SubscriptionLoadRequest implements LoadRequest {
         return found.logs(
                 recovery.batches(),
                 ofTopic,
+                config -> LogClaims.claim(subscription.subscription(), config),
                 (logs, client) -> abandoned -> logs.openParts(
                                 log(), abandoned, approved.ledgers(), last -> recoverEnd(client, last), this::awaitsLog)
-                        .thenCompose(this::claim)
                         .thenApply(OpenPendingAckLog::new));
     }
 
@@ -153,15 +153,6 @@ final class SubscriptionLoadRequest implements LoadRequest {
 
     private boolean awaitsLog() {
         return !answer.isDone() && closedReason().isEmpty();
-    }
-
-    /** Never fails: the managed ledger keeps the claim and stores it with its next change. */
-    private CompletableFuture<LogParts> claim(LogParts parts) {
-        return Stages.withTimeout(
-                        recovery.settings().store().readTimeout(),
-                        Stages.call(() -> LogClaims.persist(subscription.subscription(), parts.managedLedger())),
-                        TimeoutException::new)
-                .handle((stored, failure) -> parts);
     }
 
     @Override
