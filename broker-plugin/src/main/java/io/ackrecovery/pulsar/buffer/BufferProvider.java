@@ -6,6 +6,7 @@ import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.bookkeeper.TopicApprovals;
 import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.pulsar.compat.Provider;
+import io.ackrecovery.pulsar.metadata.OwnNodes;
 import io.ackrecovery.pulsar.runtime.BrokerSupervisions;
 import java.util.Map;
 import java.util.Optional;
@@ -103,7 +104,7 @@ public final class BufferProvider implements TransactionBufferProvider {
     }
 
     static TopicApprovals approvals(PersistentTopic topic) {
-        return new TopicApprovals(topic.getBrokerService().getPulsar().getLocalMetadataStore());
+        return new TopicApprovals(OwnNodes.of(topic.getBrokerService().getPulsar()));
     }
 
     /** Empty if the topic is not stored in BookKeeper. */

@@ -4,6 +4,9 @@ import static io.ackrecovery.log.bookkeeper.BufferSnapshots.HAD_TRANSACTIONS;
 
 import io.ackrecovery.log.internal.writes.LogProperties;
 import io.ackrecovery.pulsar.logs.Topics;
+import io.ackrecovery.pulsar.metadata.MetadataRequests;
+import io.ackrecovery.pulsar.metadata.MetadataRequests.Kind;
+import io.ackrecovery.pulsar.metadata.MetadataRequests.Request;
 import io.ackrecovery.supervisor.policy.Backoff;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.time.Duration;
@@ -39,7 +42,10 @@ record TransactionsMark(PersistentTopic topic) {
      * out. Otherwise Pulsar's next trim would fence the topic unnoticed.
      */
     private void write(int attempt) {
-        Future<?> unused = LogProperties.set(topic.getManagedLedger(), HAD_TRANSACTIONS, "true")
+        Request request = new Request(
+                Kind.WRITE, "/managed-ledgers/" + topic.getManagedLedger().getName());
+        Future<?> unused = MetadataRequests.of(topic.getBrokerService().getPulsar())
+                .watch(request, LogProperties.set(topic.getManagedLedger(), HAD_TRANSACTIONS, "true"))
                 .whenComplete((none, failure) -> {
                     after(Duration.ZERO, () -> look(MAX_LOOKS));
                     if (failure != null) {

@@ -18,6 +18,7 @@ import io.ackrecovery.pulsar.logs.LoadRequest.OpenLog;
 import io.ackrecovery.pulsar.logs.LogCloser;
 import io.ackrecovery.pulsar.logs.OwnerCalls;
 import io.ackrecovery.pulsar.logs.TopicLog;
+import io.ackrecovery.pulsar.metadata.OwnNodes;
 import io.ackrecovery.pulsar.runtime.BrokerSettings;
 import io.ackrecovery.pulsar.runtime.BrokerSupervision;
 import io.ackrecovery.store.LogRecovery;
@@ -335,7 +336,7 @@ final class SubscriptionLoadRequest implements LoadRequest {
 
         @Override
         public CompletionStage<PendingAckLog> read(Set<Long> abandoned) {
-            return new StoredLosses(subscription.broker().getLocalMetadataStore())
+            return new StoredLosses(OwnNodes.of(subscription.broker()))
                     .of(parts.managedLedger().getName())
                     .thenCompose(losses -> calls.supply(() -> store.read(abandoned, losses)));
         }

@@ -22,14 +22,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import org.apache.commons.lang3.reflect.FieldUtils;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.TxnAction;
 import org.apache.pulsar.metadata.api.MetadataStore;
-import org.apache.pulsar.metadata.impl.AbstractMetadataStore;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -61,7 +59,7 @@ class FailedReadsIT {
     private static BrokerCluster cluster;
     private static RunningBroker broker;
     private static TransactionClient client;
-    private static AbstractMetadataStore store;
+    private static MetadataStore store;
     private static int runs;
 
     private interface Scenario {
@@ -82,10 +80,7 @@ class FailedReadsIT {
             conf.getProperties().setProperty("ackRecoveryBrokerConflictCheckInterval", "100ms");
         });
         client = broker.client();
-        MetadataStore local = broker.broker().getLocalMetadataStore();
-        // Pulsar 5 wraps the store, so that it can migrate to another one.
-        store = (AbstractMetadataStore)
-                (local instanceof AbstractMetadataStore ? local : FieldUtils.readField(local, "sourceStore", true));
+        store = broker.broker().getLocalMetadataStore();
         // The plug-in reads below these only if they exist.
         for (String root : List.of("losses", "forgotten", "decisions", "approvals")) {
             store.put("/ack-recovery/" + root, new byte[0], Optional.empty()).get();
@@ -104,7 +99,7 @@ class FailedReadsIT {
     @Test
     void theConnectionBreaksAtTheLookForANamesake() throws Exception {
         RunningBroker.Steps acknowledge = firstAcknowledgement(TOPICS + "broken-eu");
-        store.invalidateAll();
+        broker.clearMetadataCaches();
         CompletableFuture<String> broken = RELAY.breakAtRead(path -> path.endsWith("/broken/eu-sub"));
 
         acknowledge.run();
@@ -351,7 +346,7 @@ class FailedReadsIT {
         Set<String> tried = ConcurrentHashMap.newKeySet();
         while (true) {
             RunningBroker.Steps steps = scenario.prepare(runs++);
-            store.invalidateAll();
+            broker.clearMetadataCaches();
             Multiset<String> seen = ConcurrentHashMultiset.create();
             CompletableFuture<String> failed = RELAY.failRead(path -> {
                 // Parallel reads change their order, so each path is counted by itself, without the numbers of the run.

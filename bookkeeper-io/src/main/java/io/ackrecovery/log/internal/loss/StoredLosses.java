@@ -27,11 +27,15 @@ public record StoredLosses(MetadataStore store) {
     private static final String ROOT = "/ack-recovery/losses";
     private static final long ABSENT = -1;
 
-    /** Makes no request in a Pulsar cluster that has lost nothing, because the store caches whether a path exists. */
+    /**
+     * Makes no request in a Pulsar cluster that has lost nothing, because the store caches whether a path exists. A
+     * managed ledger without losses needs no right, because ZooKeeper refuses only the nodes that exist.
+     */
     public CompletableFuture<Losses> of(String managedLedger) {
         return asUnavailable(
                 managedLedger,
                 () -> store.exists(ROOT)
+                        .exceptionally(unknown -> true)
                         .thenCompose(any -> any
                                 ? store.get(path(managedLedger)).thenApply(StoredLosses::parse)
                                 : completedFuture(Losses.NONE)));

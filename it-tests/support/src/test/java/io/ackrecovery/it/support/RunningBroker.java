@@ -11,6 +11,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.bookkeeper.mledger.ManagedCursor;
+import org.apache.commons.lang3.reflect.FieldUtils;
 import org.apache.pulsar.broker.PulsarServerException;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.namespace.NamespaceService;
@@ -25,6 +26,7 @@ import org.apache.pulsar.common.naming.NamespaceBundle;
 import org.apache.pulsar.common.naming.NamespaceName;
 import org.apache.pulsar.common.naming.TopicName;
 import org.apache.pulsar.common.policies.data.ManagedLedgerInternalStats.LedgerInfo;
+import org.apache.pulsar.metadata.impl.AbstractMetadataStore;
 
 /** A running broker with a client, and with intercepted BookKeeper requests. Blocking; every call has a timeout. */
 public final class RunningBroker implements AutoCloseable {
@@ -115,6 +117,15 @@ public final class RunningBroker implements AutoCloseable {
         } finally {
             broker.setTransactionBufferProvider(configured);
         }
+    }
+
+    /** The broker must then ask the metadata store again whether a path exists, and which children it has. */
+    public void clearMetadataCaches() throws IllegalAccessException {
+        Object local = broker.getLocalMetadataStore();
+        // Pulsar 5 wraps the store, so that it can migrate to another one.
+        Object store =
+                local instanceof AbstractMetadataStore ? local : FieldUtils.readField(local, "sourceStore", true);
+        ((AbstractMetadataStore) store).invalidateAll();
     }
 
     public void unload(String topic) throws Exception {

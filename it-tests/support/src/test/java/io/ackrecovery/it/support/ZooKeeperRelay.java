@@ -61,6 +61,7 @@ public final class ZooKeeperRelay implements AutoCloseable {
     private final Queue<Write> writes = new ConcurrentLinkedQueue<>();
     private final Queue<Loss> losses = new ConcurrentLinkedQueue<>();
     private final Queue<FailedRead> failedReads = new ConcurrentLinkedQueue<>();
+    private volatile boolean isAway;
     private TcpRelay relay;
 
     /** Leads a broker through this relay. */
@@ -111,6 +112,16 @@ public final class ZooKeeperRelay implements AutoCloseable {
         return read.failed();
     }
 
+    /** Holds back all requests but pings during these steps. So ZooKeeper answers nothing, and the sessions stay. */
+    public void whileAway(RunningBroker.Steps steps) throws Exception {
+        isAway = true;
+        try {
+            steps.run();
+        } finally {
+            isAway = false;
+        }
+    }
+
     /** All writes that brokers have sent, also those that have failed. */
     public List<Write> writes() {
         return List.copyOf(writes);
@@ -132,6 +143,9 @@ public final class ZooKeeperRelay implements AutoCloseable {
         /** ZooKeeper notifies of a change before it answers, and a broken connection loses both. */
         private final ByteArrayOutputStream notifications = new ByteArrayOutputStream();
 
+        /** The requests of an absence. They go with the first packet after it; Pulsar sends one every few seconds. */
+        private final ByteArrayOutputStream held = new ByteArrayOutputStream();
+
         /** The ids of the reads whose answers become errors. */
         private final Set<Integer> failing = ConcurrentHashMap.newKeySet();
 
@@ -143,7 +157,19 @@ public final class ZooKeeperRelay implements AutoCloseable {
 
         @Override
         public byte[] request(InputStream client) throws IOException {
-            return onRequest(packet(client));
+            boolean isFirst = !hasRequestedSession;
+            byte[] packet = packet(client);
+            byte[] passed = onRequest(packet);
+            if (isFirst || read(contentOf(packet), new RequestHeader()).getType() == OpCode.ping) {
+                return passed;
+            }
+            held.write(passed);
+            if (isAway) {
+                return new byte[0];
+            }
+            byte[] all = held.toByteArray();
+            held.reset();
+            return all;
         }
 
         private synchronized byte[] onRequest(byte[] packet) throws IOException {
