@@ -23,6 +23,7 @@ version_set+=,AllClearIT,ClearedGapsIT,SoundBookiesIT
 version_set+=,CommandClientsIT,LargeEntriesIT,LateBatchesIT,MetadataStoresIT,OrdinaryTopicsIT
 version_set+=,ClusterPortIT,FailedDeletionIT,FailedReadsIT,LostAnswerReplicationIT,RefusedSubscriptionIT,WallClockIT
 version_set+=,EarlyTerminationIT,FencedTopicIT,FreshStartIT,GivenUpEndIT,LostAnswersIT,RemediesIT,UnservedTopicIT
+version_set+=,LeftoversIT
 
 source .ci/passes.sh
 

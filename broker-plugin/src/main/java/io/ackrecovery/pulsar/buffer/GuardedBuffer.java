@@ -90,8 +90,7 @@ final class GuardedBuffer extends SupervisedTransactionBuffer implements Skipped
 
     @Override
     public CompletableFuture<Void> commitTxn(TxnID txn, long lowWaterMark) {
-        leftovers.resumeIfEnded();
-        return super.commitTxn(txn, lowWaterMark);
+        return super.commitTxn(txn, lowWaterMark).thenRun(() -> leftovers.onEnded(txn));
     }
 
     @Override

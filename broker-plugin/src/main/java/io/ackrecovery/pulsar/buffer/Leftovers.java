@@ -4,56 +4,113 @@ import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.logs.LeftoverEnd;
 import io.ackrecovery.pulsar.logs.OpenTransactions;
 import io.ackrecovery.store.internal.Decision;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
-import org.apache.pulsar.broker.transaction.buffer.impl.TopicTransactionBuffer;
+import org.apache.pulsar.broker.transaction.buffer.impl.SupervisedTransactionBuffer;
 import org.apache.pulsar.client.api.transaction.TxnID;
-import org.jspecify.annotations.Nullable;
+import org.apache.pulsar.common.util.FutureUtil;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Ends the transactions of a topic that a low-water mark has passed. Pulsar would abort each, although an operator may
  * have committed its other parts while this topic was not loaded, or its coordinator may have lost the commit.
- * Thread-safe.
+ *
+ * <p>Pulsar aborts the oldest one, and does nothing more until that abort is answered. It goes on only if the answer
+ * comes from the callback of an abort marker. So this class ends all leftovers itself, and then answers. Thread-safe.
  */
 final class Leftovers {
 
     private static final Logger LOG = LoggerFactory.getLogger(Leftovers.class);
 
-    /** Pulsar cleans up only the oldest transaction, and does nothing more until that abort is answered. */
-    private record Withheld(TxnID transaction, CompletableFuture<Void> answer) {}
-
     private final PersistentTopic topic;
-    private final TopicTransactionBuffer buffer;
-    private volatile @Nullable Withheld withheld;
+    private final SupervisedTransactionBuffer buffer;
 
-    Leftovers(PersistentTopic topic, TopicTransactionBuffer buffer) {
+    /** The ends of kept transactions, for which a clean-up waits. */
+    private final Map<TxnID, CompletableFuture<Void>> awaited = new ConcurrentHashMap<>();
+
+    Leftovers(PersistentTopic topic, SupervisedTransactionBuffer buffer) {
         this.topic = topic;
         this.buffer = buffer;
     }
 
     /** Runs {@code abort} at once unless the transaction is a leftover. */
     CompletableFuture<Void> abort(TxnID transaction, long lowWaterMark, Supplier<CompletableFuture<Void>> abort) {
-        resumeIfEnded();
         if (transaction.getLeastSigBits() > lowWaterMark || !isOpen(transaction)) {
-            return abort.get();
+            return abort.get().thenRun(() -> onEnded(transaction));
         }
-        return LeftoverEnd.await(topic, transaction).thenCompose(stored -> {
+        CompletableFuture<Void> answer = new CompletableFuture<>();
+        cleanUp(
+                Stream.concat(Stream.of(transaction), oldest().stream())
+                        .distinct()
+                        .toList(),
+                answer);
+        return answer;
+    }
+
+    /** Call this after each commit. */
+    void onEnded(TxnID transaction) {
+        CompletableFuture<Void> end = awaited.remove(transaction);
+        if (end != null) {
+            end.complete(null);
+        }
+    }
+
+    private void cleanUp(List<TxnID> leftovers, CompletableFuture<Void> answer) {
+        // Not the metadata store's thread, because each step takes the lock of the buffer.
+        Executor threads = topic.getBrokerService().getPulsar().getExecutor();
+        Set<TxnID> inDoubt = buffer.inDoubt();
+        List<TxnID> beforeDoubt =
+                leftovers.stream().takeWhile(each -> !inDoubt.contains(each)).toList();
+        CompletableFuture<Void> ended = beforeDoubt.isEmpty()
+                ? endOf(leftovers.get(0))
+                : LeftoverEnd.await(topic, beforeDoubt).thenComposeAsync(this::end, threads);
+        Future<?> unused = ended.thenRunAsync(() -> goOn(answer), threads).exceptionally(failure -> {
+            answer.completeExceptionally(failure);
+            return null;
+        });
+    }
+
+    /** Writes all markers at once, so that none follows a read that has grown old. Stops at a kept transaction. */
+    private CompletableFuture<Void> end(Map<TxnID, LeftoverEnd> stored) {
+        List<CompletableFuture<Void>> ends = new ArrayList<>();
+        for (Map.Entry<TxnID, LeftoverEnd> leftover : stored.entrySet()) {
+            TxnID transaction = leftover.getKey();
+            Optional<Decision> decision = leftover.getValue().ofMessages();
             if (!isOpen(transaction)) {
                 // A command has ended it during the read. An abort would hide what that has committed.
-                return endNext(transaction);
+                continue;
             }
-            return stored.ofMessages()
-                    .map(decision -> decision == Decision.COMMIT
-                            ? buffer.commitTxn(transaction, lowWaterMark).thenCompose(committed -> endNext(transaction))
-                            : abort.get())
-                    .orElseGet(() -> keep(transaction));
-        });
+            if (decision.isEmpty()) {
+                return ends.isEmpty() ? keep(transaction) : FutureUtil.waitForAll(ends);
+            }
+            LeftoverEnd.log(transaction, decision.get(), topic.getName());
+            ends.add(buffer.decide(transaction, decision.get() == Decision.COMMIT));
+        }
+        return FutureUtil.waitForAll(ends);
+    }
+
+    /** Under the lock, or an end could raise a low-water mark after the last look, and find the clean-up running. */
+    private void goOn(CompletableFuture<Void> answer) {
+        synchronized (buffer) {
+            // A closed buffer ignores aborts.
+            List<TxnID> rest = buffer.checkIfReady() ? oldest() : List.of();
+            if (rest.isEmpty()) {
+                answer.complete(null);
+            } else {
+                cleanUp(rest, answer);
+            }
+        }
     }
 
     private CompletableFuture<Void> keep(TxnID transaction) {
@@ -61,27 +118,20 @@ final class Leftovers {
                 "Keeping a transaction open that may have been committed; run find-hanging: transaction={} log={}",
                 transaction,
                 topic.getName());
-        Withheld abort = new Withheld(transaction, new CompletableFuture<>());
-        withheld = abort;
-        return abort.answer();
+        return endOf(transaction);
     }
 
-    /** Call this before each end. Pulsar cleans up only after one. */
-    void resumeIfEnded() {
-        Withheld abort = withheld;
-        if (abort != null && !abort.answer().isDone() && !isOpen(abort.transaction())) {
-            abort.answer().complete(null);
+    private CompletableFuture<Void> endOf(TxnID transaction) {
+        CompletableFuture<Void> end = awaited.computeIfAbsent(transaction, kept -> new CompletableFuture<>());
+        if (!isOpen(transaction)) {
+            onEnded(transaction);
         }
+        return end;
     }
 
-    /** Pulsar continues with the next leftover only after an abort. */
-    private CompletableFuture<Void> endNext(TxnID ended) {
-        Map<Long, Long> marks = buffer.getStats(true).lowWaterMarks;
-        Set<TxnID> open = OpenTransactions.all(StockInternals.ongoingTransactions(buffer), buffer)
-                .keySet();
-        return OpenTransactions.abortedAfter(ended, open, marks)
-                .map(next -> buffer.abortTxn(next, Objects.requireNonNull(marks.get(next.getMostSigBits()))))
-                .orElseGet(() -> CompletableFuture.completedFuture(null));
+    private List<TxnID> oldest() {
+        return OpenTransactions.leftovers(
+                StockInternals.ongoingTransactions(buffer), buffer.getStats(true).lowWaterMarks);
     }
 
     private boolean isOpen(TxnID transaction) {

@@ -110,7 +110,7 @@ public record GuardedSubscription(
             return next;
         }
         KEEPING.add(handle);
-        return new KeptAcks(next, this, txn -> LeftoverEnd.await((PersistentTopic) owner.getTopic(), txn));
+        return new KeptAcks(next, this, leftovers -> LeftoverEnd.await((PersistentTopic) owner.getTopic(), leftovers));
     }
 
     /** False if the handle has Pulsar's own store. */

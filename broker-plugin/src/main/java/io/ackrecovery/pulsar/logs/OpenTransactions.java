@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.ConcurrentModificationException;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
@@ -45,7 +46,18 @@ public final class OpenTransactions {
         return open.stream()
                 .filter(other -> !other.equals(ended))
                 .findFirst()
-                .filter(next -> next.getLeastSigBits() <= lowWaterMarks.getOrDefault(next.getMostSigBits(), -1L));
+                .filter(next -> isPassed(next, lowWaterMarks));
+    }
+
+    /** Those that Pulsar's clean-up would abort one after the other, but no more than share one read. */
+    public static List<TxnID> leftovers(Map<TxnID, ?> changing, Map<Long, Long> lowWaterMarks) {
+        return oldest(changing, LeftoverEnd.MAX_IN_ONE_READ).keySet().stream()
+                .takeWhile(open -> isPassed(open, lowWaterMarks))
+                .toList();
+    }
+
+    private static boolean isPassed(TxnID transaction, Map<Long, Long> lowWaterMarks) {
+        return transaction.getLeastSigBits() <= lowWaterMarks.getOrDefault(transaction.getMostSigBits(), -1L);
     }
 
     public static <K, V> Map<K, V> oldest(Map<K, V> changing, int max) {

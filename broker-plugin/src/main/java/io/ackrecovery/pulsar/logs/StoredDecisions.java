@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
@@ -45,18 +46,24 @@ public record StoredDecisions(MetadataStore store, int max) {
         return store.get(path(transaction)).thenApply(found -> found.map(stored -> Decision.valueOf(text(stored))));
     }
 
+    /** Returns those of the transactions that have a decision. Takes one request. */
+    CompletableFuture<List<TxnId>> decided(List<TxnId> transactions) {
+        return store.getChildrenFromStore(ROOT).thenApply(names -> {
+            Set<String> paths = names.stream().map(name -> ROOT + "/" + name).collect(Collectors.toSet());
+            return transactions.stream()
+                    .filter(id -> paths.contains(Decision.pathOf(id)))
+                    .toList();
+        });
+    }
+
     /** Returns those of the transactions whose commit is stored. Takes one request unless some have a decision. */
     public CompletableFuture<List<TxnId>> committed(List<TxnId> transactions) {
         if (transactions.isEmpty()) {
             return CompletableFuture.completedFuture(transactions);
         }
-        return store.getChildrenFromStore(ROOT)
-                .thenApply(
-                        names -> names.stream().map(name -> ROOT + "/" + name).collect(Collectors.toSet()))
-                .thenCompose(paths -> Stages.forEach(
-                        transactions.stream()
-                                .filter(id -> paths.contains(Decision.pathOf(id)))
-                                .toList(),
+        return decided(transactions)
+                .thenCompose(decided -> Stages.forEach(
+                        decided,
                         REQUESTS_AT_ONCE,
                         id -> store.get(Decision.pathOf(id))
                                 .thenApply(found -> found.filter(

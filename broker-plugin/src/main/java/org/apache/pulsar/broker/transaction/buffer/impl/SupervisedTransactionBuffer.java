@@ -41,7 +41,6 @@ public class SupervisedTransactionBuffer extends TopicTransactionBuffer {
 
     private final PersistentTopic topic;
     private final Set<TxnID> inDoubt = ConcurrentHashMap.newKeySet();
-    private final CompletableFuture<Void> decided = new CompletableFuture<>();
     private volatile String stopped;
     private volatile boolean storesWhileStopped;
 
@@ -164,33 +163,21 @@ public class SupervisedTransactionBuffer extends TopicTransactionBuffer {
         if (stopped != null) {
             return notReady();
         }
-        return super.commitTxn(transaction, lowWaterMark).thenRun(() -> decided(transaction));
+        return super.commitTxn(transaction, lowWaterMark).thenRun(() -> inDoubt.remove(transaction));
     }
 
-    /**
-     * Also called by the buffer itself, for transactions that their coordinator no longer has. Whether such a transaction was committed is
-     * unknown if it is in doubt, so it is kept. The buffer makes no other call of this kind until the returned future completes.
-     */
+    /** Also called by the buffer itself, for transactions that their coordinator no longer has. */
     @Override
     public CompletableFuture<Void> abortTxn(TxnID transaction, long lowWaterMark) {
         if (stopped != null) {
             return notReady();
         }
-        if (inDoubt.contains(transaction) && transaction.getLeastSigBits() <= lowWaterMark) {
-            return decided;
-        }
-        return abort(transaction, lowWaterMark).thenRun(() -> decided(transaction));
+        return abort(transaction, lowWaterMark).thenRun(() -> inDoubt.remove(transaction));
     }
 
-    /** Pulsar's own abort, which guards may surround. */
+    /** Pulsar's own abort. A subclass surrounds it with guards, and keeps a low-water mark from ending one in doubt. */
     protected CompletableFuture<Void> abort(TxnID transaction, long lowWaterMark) {
         return super.abortTxn(transaction, lowWaterMark);
-    }
-
-    private void decided(TxnID transaction) {
-        if (inDoubt.remove(transaction) && inDoubt.isEmpty()) {
-            decided.complete(null);
-        }
     }
 
     /** Whether the next read of this cursor leaves out this entry, because a repair has given it up. */
@@ -208,7 +195,7 @@ public class SupervisedTransactionBuffer extends TopicTransactionBuffer {
         return Set.copyOf(inDoubt);
     }
 
-    /** An operator ends a transaction that is in doubt on this topic. */
+    /** Ends a transaction on this topic, whether or not it is in doubt or a low-water mark has passed it. */
     public CompletableFuture<Void> decide(TxnID transaction, boolean commit) {
         return commit ? commitTxn(transaction, KEEP_OTHERS) : abortTxn(transaction, KEEP_OTHERS);
     }
