@@ -2,6 +2,7 @@ package io.ackrecovery.pulsar.cluster;
 
 import com.typesafe.config.Config;
 import io.ackrecovery.admin.ClusterPeers;
+import io.ackrecovery.pulsar.metadata.OwnNodes;
 import io.ackrecovery.supervisor.RecoverySupervisor;
 import io.ackrecovery.supervisor.cluster.ClusterAnswers;
 import io.ackrecovery.supervisor.cluster.ClusterNode;
@@ -64,8 +65,7 @@ public final class BrokerPeers implements ClusterPeers {
         ActorRef<RecoverySupervisor.Command> supervisor = system;
         ClusterNode node =
                 ClusterNode.start(system, supervisor, gauge, settings, config, Ticker.system(), random.split());
-        ClusterRegistry registry =
-                new MetadataRegistry(broker.getLocalMetadataStore(), broker.getBrokerId(), random.nextInt());
+        ClusterRegistry registry = new MetadataRegistry(OwnNodes.of(broker), broker.getBrokerId(), random.nextInt());
         if (!settings.seedNodes().isEmpty()) {
             return new BrokerPeers(node, registry, settings, Optional.empty());
         }

@@ -2,6 +2,7 @@ package io.ackrecovery.pulsar.logs;
 
 import com.google.common.primitives.Longs;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.pulsar.metadata.OwnNodes;
 import io.ackrecovery.store.internal.Decision;
 import io.ackrecovery.store.record.TxnId;
 import java.nio.charset.StandardCharsets;
@@ -39,7 +40,7 @@ public record StoredDecisions(MetadataStore store, int max) {
     }
 
     public static StoredDecisions of(PulsarService broker) {
-        return new StoredDecisions(broker.getLocalMetadataStore(), MAX_DECISIONS);
+        return new StoredDecisions(OwnNodes.of(broker), MAX_DECISIONS);
     }
 
     public CompletableFuture<Optional<Decision>> get(TxnID transaction) {

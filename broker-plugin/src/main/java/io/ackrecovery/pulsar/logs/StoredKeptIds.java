@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ackrecovery.log.internal.writes.ConditionalWrites;
 import io.ackrecovery.pulsar.compat.StockInternals;
+import io.ackrecovery.pulsar.metadata.OwnNodes;
 import io.ackrecovery.store.internal.KeptIds;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +19,7 @@ public record StoredKeptIds(MetadataStore store, long coordinator) {
     private static final long ABSENT = -1;
 
     public static StoredKeptIds of(PulsarService broker, long coordinator) {
-        return new StoredKeptIds(broker.getLocalMetadataStore(), coordinator);
+        return new StoredKeptIds(OwnNodes.of(broker), coordinator);
     }
 
     /** Sees every write that has completed, also one of another broker through another server of the store. */
