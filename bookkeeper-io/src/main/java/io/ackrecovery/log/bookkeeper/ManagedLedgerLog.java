@@ -16,6 +16,7 @@ import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl;
 
 /**
@@ -106,6 +107,12 @@ public final class ManagedLedgerLog extends BookKeeperLog {
         return new UncountedEntries(parts.managedLedger(), opener)
                 .chain(after.ledgerId())
                 .thenApply(chain -> new ManagedLedgerLog(parts, opener, chain, after, abandoned, losses));
+    }
+
+    /** Whether the managed ledger lists a copy of this ledger in tiered storage. Makes no remote call. */
+    public static boolean isOffloaded(ManagedLedger log, long ledger) {
+        return StoredMetadata.FORMAT.ledgers(log).stream()
+                .anyMatch(listed -> listed.id() == ledger && listed.offloaded().isPresent());
     }
 
     @Override

@@ -2,10 +2,12 @@ package io.ackrecovery.pulsar.buffer;
 
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.bookkeeper.Positions;
+import io.ackrecovery.log.bookkeeper.TopicApprovals;
 import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.logs.Cursors;
 import io.ackrecovery.pulsar.logs.StockBatchReads;
+import io.ackrecovery.pulsar.logs.Topics;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -26,7 +28,7 @@ import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.compaction.Compactor;
 
 /**
- * Leads the readers of one topic past the entries that a repair has given up. Thread-safe.
+ * Leads the readers of one topic past the entries that a repair or a skip has given up. Thread-safe.
  *
  * <p>Before each read, a dispatcher asks the transaction buffer how far it may read, and holds its own lock. That lock
  * shows which cursor is about to read, so new subscriptions, seeks and the compactor are covered too. Under it, this
@@ -73,12 +75,26 @@ record TopicReaders(PersistentTopic topic, Losses losses, Set<ManagedCursor> wat
                 .forEach(cursor -> damagedLedgers()
                         .filter(ledger ->
                                 ledger >= cursor.getMarkDeletedPosition().getLedgerId())
+                        .filter(ledger -> !isReplicator(cursor) || !wouldStall(cursor, ledger))
                         .sorted()
                         .forEach(ledger -> Cursors.delete(
                                 cursor,
                                 losses.goneEntries(ledger)
                                         .map(Positions::toManagedLedger)
                                         .toList())));
+    }
+
+    /**
+     * Whether a replicator can still run into a skipped ledger. Pulsar opens a ledger before it leaves out acknowledged
+     * entries, and a replicator of 4.0 never reads again after a failure. Unless its cursor then stands at the loss, no
+     * diagnosis shows why.
+     */
+    private boolean wouldStall(ManagedCursor replicator, long ledger) {
+        return TopicApprovals.hasAnyFrom(ledgers(), ledger)
+                && losses.isGone(new LogPosition(ledger, 0))
+                && readableFrom(existingFrom(replicator.getMarkDeletedPosition().getNext()))
+                                .getLedgerId()
+                        < ledger;
     }
 
     /** Whether the subscription has stored positions of delayed messages, which it reads without asking the buffer. */
@@ -120,7 +136,7 @@ record TopicReaders(PersistentTopic topic, Losses losses, Set<ManagedCursor> wat
 
     /** False if Pulsar may pass the subscription's position to a Pulsar cluster that still has the messages. */
     private boolean mayPass(ManagedCursor cursor) {
-        return !cursor.isDurable() || isCompactor(cursor) || cursors().noneMatch(this::isReplicator);
+        return !cursor.isDurable() || isCompactor(cursor) || !Topics.isReplicated(topic);
     }
 
     /** Returns the position from which the subscription next reads the topic's own ledgers. */
@@ -244,12 +260,10 @@ record TopicReaders(PersistentTopic topic, Losses losses, Set<ManagedCursor> wat
     }
 
     private boolean isReplicator(ManagedCursor cursor) {
-        return cursor.getName()
-                .startsWith(
-                        topic.getBrokerService().getPulsar().getConfiguration().getReplicatorPrefix());
+        return Topics.isReplicator(topic, cursor);
     }
 
-    private static boolean isCompactor(ManagedCursor cursor) {
+    static boolean isCompactor(ManagedCursor cursor) {
         return cursor.getName().equals(Compactor.COMPACTION_SUBSCRIPTION);
     }
 }

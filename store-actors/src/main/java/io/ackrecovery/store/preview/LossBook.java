@@ -19,35 +19,33 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Remembers for each recovery the gap that its last failure reported. The supervisor's thread updates it; any thread may read it. */
 public final class LossBook implements RecoveryObserver {
 
-    private record Loss(LogGap gap, Set<LogPosition> scattered, boolean mayHeal) {}
+    private final Map<String, LogException> lost = new ConcurrentHashMap<>();
 
-    private final Map<String, Loss> lost = new ConcurrentHashMap<>();
+    /** The failure that has reported the gap. */
+    public Optional<LogException> failure(String id) {
+        return Optional.ofNullable(lost.get(id));
+    }
 
     /** The gap at which the recovery last failed, unless it has continued since. */
     public Optional<LogGap> of(String id) {
-        return Optional.ofNullable(lost.get(id)).map(Loss::gap);
+        return failure(id).map(LogException::gap);
     }
 
     /** See {@link LogException#scattered}. */
     public Set<LogPosition> scattered(String id) {
-        return Optional.ofNullable(lost.get(id)).map(Loss::scattered).orElse(Set.of());
+        return failure(id).map(LogException::scattered).orElse(Set.of());
     }
 
     /** Whether that gap is unavailable rather than lost. */
     public boolean mayHeal(String id) {
-        Loss loss = lost.get(id);
-        return loss != null && loss.mayHeal();
+        LogException loss = lost.get(id);
+        return loss instanceof LogUnavailable || loss instanceof ObjectMissing;
     }
 
     @Override
     public void attemptFailed(String id, int attempt, RecoveryPhase phase, Throwable cause, Verdict verdict) {
         if (Causes.unwrap(cause) instanceof LogException loss && loss.gap() != null) {
-            lost.put(
-                    id,
-                    new Loss(
-                            loss.gap(),
-                            loss.scattered(),
-                            loss instanceof LogUnavailable || loss instanceof ObjectMissing));
+            lost.put(id, loss);
         } else {
             lost.remove(id);
         }

@@ -47,6 +47,7 @@ final class Replay {
     private int yields;
     private boolean progressed;
     private boolean keepsLogOpen;
+    private Throwable failure;
     private SkippableLoss skippable;
 
     /** What the latest failed read has found unavailable; null if that is not known. */
@@ -217,7 +218,13 @@ final class Replay {
         keepLogOpen();
     }
 
-    void attemptFailed() {
+    /** Of the last failed attempt; null before the first. */
+    Throwable failure() {
+        return failure;
+    }
+
+    void attemptFailed(Throwable cause) {
+        failure = cause;
         attemptsWithoutProgress = progressed || keepsLogOpen ? 0 : attemptsWithoutProgress + 1;
         suspectEntry.attemptFailed(progressed);
     }
