@@ -5,9 +5,11 @@ import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.internal.loss.Losses;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -62,6 +64,29 @@ public final class MissingLedgers {
                 .distinct()
                 .filter(ledger ->
                         !listed.contains(ledger) && listed.lower(ledger) != null && listed.higher(ledger) != null)
+                .sorted()
+                .toList();
+    }
+
+    /**
+     * The ledgers that a topic has lost although a cursor still needs them, in order. Unlike {@link #ofSnapshot}, this
+     * needs no earlier ledger: Pulsar trims a ledger only after each durable cursor has stored a position at its end.
+     *
+     * <p>A cursor before the first entry of a ledger proves nothing. A seek to the earliest message of an idle topic
+     * stores that position in a ledger that is already trimmed.
+     *
+     * @param entries positions that the snapshot shows
+     * @param cursors the mark-delete positions of the cursors that keep ledgers from being trimmed
+     */
+    public static List<Long> aheadOfCursors(
+            Stream<LogPosition> entries, List<LogPosition> cursors, NavigableSet<Long> listed) {
+        Optional<LogPosition> slowest =
+                cursors.stream().filter(cursor -> cursor.entryId() >= 0).min(Comparator.naturalOrder());
+        return entries.filter(entry ->
+                        entry.entryId() >= 0 && slowest.filter(entry::isAfter).isPresent())
+                .map(LogPosition::ledgerId)
+                .distinct()
+                .filter(ledger -> !listed.contains(ledger) && listed.higher(ledger) != null)
                 .sorted()
                 .toList();
     }

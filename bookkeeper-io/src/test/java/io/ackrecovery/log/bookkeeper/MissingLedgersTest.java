@@ -33,6 +33,37 @@ class MissingLedgersTest {
                 .isEqualTo(Stream.ofNullable(lost).toList());
     }
 
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            # case, entries of the snapshot, cursors, lost ledger
+            unread entries,                  7:9,      7:4,       7
+            one of two cursors is behind,    7:9,      10:-1 7:4, 7
+            cursor in an earlier ledger,     7:9,      5:9,       7
+            only the marker is ahead,        7:3 7:9,  7:4,       7
+            the marker is in a later ledger, 5:9 7:0,  5:9,       7
+            all acknowledged,                7:9,      7:9,
+            the snapshot is older,           7:3,      7:4,
+            cursor moved to the next ledger, 7:9,      10:-1,
+            seek to the earliest message,    7:9,      7:-1,
+            no cursor,                       7:9,      '',
+            a ledger that was empty,         7:-1,     5:9,
+            listed,                          10:9,     10:4,
+            newer than the list,             31:9,     10:4,
+            """)
+    void aCursorShowsThatALedgerWasNotTrimmed(String name, String entries, String cursors, Long lost) {
+        assertThat(MissingLedgers.aheadOfCursors(
+                        positions(entries), positions(cursors).toList(), new TreeSet<>(Set.of(10L, 20L))))
+                .as(name)
+                .isEqualTo(Stream.ofNullable(lost).toList());
+    }
+
+    private static Stream<LogPosition> positions(String text) {
+        return Stream.of(text.split(" ", -1))
+                .filter(word -> !word.isEmpty())
+                .map(word -> word.split(":", -1))
+                .map(ids -> new LogPosition(Long.parseLong(ids[0]), Long.parseLong(ids[1])));
+    }
+
     @Test
     void aReplayLeavesOutThoseThatItHasPassedOrReportsOtherwise() {
         assertThat(MissingLedgers.inReplay(
