@@ -9,6 +9,7 @@ import io.ackrecovery.log.metadata.ManagedLedgerMetadata.CursorState;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Listing;
 import io.ackrecovery.log.metadata.ProtobufMetadata;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -203,6 +204,35 @@ public record StoredMetadata(MetaStore metaStore, BookKeeper client, ManagedLedg
         return withHandle(
                 position,
                 handle -> payload(handle, position.entryId()).thenApply(payload -> new LogEntry(position, payload)));
+    }
+
+    /**
+     * Decodes the entries of a ledger that directly precede a position, or those from it on, in the order of the log.
+     *
+     * @param maxBytes by the average size in the ledger; the first entry is read even if it is larger
+     */
+    public <T> CompletableFuture<List<T>> nextTo(
+            LogPosition edge, boolean isBefore, int maxEntries, int maxBytes, Function<LogEntry, T> decode) {
+        return withHandle(
+                edge,
+                handle -> LastEntry.of(client, handle).thenCompose(end -> {
+                    long count =
+                            Math.max(1, Math.min(maxEntries, maxBytes * (end + 1) / Math.max(1, handle.getLength())));
+                    long first = Math.max(0, isBefore ? edge.entryId() - count : edge.entryId());
+                    long last = Math.min(end, isBefore ? edge.entryId() - 1 : first + count - 1);
+                    return first > last
+                            ? CompletableFuture.completedFuture(List.of())
+                            : handle.readUnconfirmedAsync(first, last).thenApply(entries -> decodeAll(entries, decode));
+                }));
+    }
+
+    private static <T> List<T> decodeAll(LedgerEntries entries, Function<LogEntry, T> decode) {
+        try (entries) {
+            List<T> decoded = new ArrayList<>();
+            entries.forEach(entry -> decoded.add(decode.apply(
+                    new LogEntry(new LogPosition(entry.getLedgerId(), entry.getEntryId()), entry.getEntryBytes()))));
+            return decoded;
+        }
     }
 
     private static CompletableFuture<byte[]> payload(ReadHandle handle, long entry) {

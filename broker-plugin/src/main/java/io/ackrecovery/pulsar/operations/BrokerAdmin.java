@@ -93,7 +93,14 @@ final class BrokerAdmin {
         watchLastSteps(replay);
         Hanging hanging =
                 tools.start(Tool.HANGING, () -> startHanging(replay, link)).orElseGet(() -> withoutHanging(replay));
-        AdminContext node = node(replay, hanging.previews());
+        AdminContext node = node(
+                replay,
+                new TimedPreviews(
+                        hanging.previews(),
+                        losses,
+                        broker,
+                        clock,
+                        settings.admin().answerTimeout()));
         Optional<TopicWatch> watch = tools.start(Tool.TOPIC_WATCH, () -> startWatch(replay));
         return new AdminServlet(
                 settings.admin(),

@@ -40,17 +40,30 @@ public final class MessageRecordReader {
         }
     }
 
+    /** Who has sent an entry, and when by that producer's clock. */
+    public record Publication(String producer, Instant time) {}
+
     /** By the clock of the producer; empty for an entry without readable metadata. */
     public Optional<Instant> publishTime(LogEntry entry) {
+        return publication(entry).map(Publication::time);
+    }
+
+    /** Empty for an entry without readable metadata. */
+    public Optional<Publication> publication(LogEntry entry) {
         try {
             in.beginMessage(entry.payload());
+            String producer = "";
+            long time = UNSET;
             for (int tag = in.tag(); tag != 0; tag = in.tag()) {
-                if (tag == PUBLISH_TIME) {
-                    return Optional.of(Instant.ofEpochMilli(in.varint()));
+                switch (tag) {
+                    case PRODUCER_NAME -> producer = in.string();
+                    case PUBLISH_TIME -> time = in.varint();
+                    default -> in.skip(tag);
                 }
-                in.skip(tag);
             }
-            return Optional.empty();
+            return time == UNSET
+                    ? Optional.empty()
+                    : Optional.of(new Publication(producer, Instant.ofEpochMilli(time)));
         } catch (MalformedRecord unreadable) {
             return Optional.empty();
         }

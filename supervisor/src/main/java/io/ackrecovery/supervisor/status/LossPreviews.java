@@ -19,6 +19,19 @@ public interface LossPreviews {
         return Optional.empty();
     }
 
+    /**
+     * Finds out when the data of that gap was sent. Empty if there is no gap, or this node does not look for times. Does
+     * not fail.
+     */
+    default CompletionStage<Optional<GapTimes>> findTimes(String id) {
+        return CompletableFuture.completedFuture(Optional.empty());
+    }
+
+    /** What {@link #findTimes} has last found for that gap, without I/O. A skip can remove the evidence. */
+    default Optional<GapTimes> times(String id) {
+        return Optional.empty();
+    }
+
     /** The transactions that are in doubt after a skip, because the lost data may have ended them. Only {@link #end} ends them. */
     default CompletionStage<List<String>> inDoubt(String id) {
         return CompletableFuture.completedFuture(List.of());

@@ -31,6 +31,9 @@ record SkipText(Output out, JsonNode recovery, JsonNode preview) {
     void printResult() {
         out.note("The recovery continues without this data.");
         out.wrap("  ", "Skipped " + gap() + ", in the log of " + Output.name(recovery) + ".");
+        if (preview.hasNonNull("times")) {
+            out.wrap("  ", preview.at("/times/text").asText());
+        }
         if (isIncomplete()) {
             out.wrap("  ", "The preview was incomplete.");
         }

@@ -37,27 +37,29 @@ public record Answer(int status, Object body, Map<String, String> headers, Strin
      * The body of health checks and accepted commands.
      *
      * @param node the other node that carries out the command; null for this node
+     * @param times those of the gap that a skip leaves out; otherwise null
      */
     record State(
             String status,
-            @JsonInclude(JsonInclude.Include.NON_NULL) String node) {}
+            @JsonInclude(JsonInclude.Include.NON_NULL) String node,
+            @JsonInclude(JsonInclude.Include.NON_NULL) TimesView times) {}
 
     public static Answer ok(Object body) {
         return new Answer(200, body);
     }
 
     public static Answer state(String state) {
-        return new Answer(200, new State(state, null));
+        return new Answer(200, new State(state, null, null));
     }
 
     /** This node will carry out the command. */
     static Answer accepted() {
-        return accepted(null);
+        return accepted(null, null);
     }
 
-    /** Another node will carry out the command. */
-    static Answer accepted(String node) {
-        return new Answer(ACCEPTED, new State("accepted", node));
+    /** The parameters are those of {@link State}. */
+    static Answer accepted(String node, TimesView times) {
+        return new Answer(ACCEPTED, new State("accepted", node, times));
     }
 
     public static Answer error(int status, String error) {

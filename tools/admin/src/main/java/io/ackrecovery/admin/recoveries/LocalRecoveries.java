@@ -8,6 +8,7 @@ import io.ackrecovery.supervisor.RecoverySupervisor.CommandReply;
 import io.ackrecovery.supervisor.RecoverySupervisor.Rejected;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.status.Gap;
+import io.ackrecovery.supervisor.status.GapTimes;
 import io.ackrecovery.supervisor.status.LossPreview;
 import io.ackrecovery.supervisor.status.LossPreviews;
 import io.ackrecovery.supervisor.status.RecoveryStatus;
@@ -122,8 +123,11 @@ public final class LocalRecoveries {
         refuseUnlessSkippable(status);
         return previews.of(status.id())
                 .exceptionally(LocalRecoveries::unavailable)
-                .thenApply(found -> Answer.ok(
-                        found.map(loss -> PreviewView.of(status, loss)).orElseGet(() -> PreviewView.of(status))));
+                .thenCombine(
+                        previews.findTimes(status.id()),
+                        (found, times) ->
+                                Answer.ok(found.map(loss -> PreviewView.of(status, loss, times.map(TimesView::of)))
+                                        .orElseGet(() -> PreviewView.of(status))));
     }
 
     private static Optional<LossPreview> unavailable(Throwable failure) {
@@ -145,8 +149,10 @@ public final class LocalRecoveries {
     /** Requests the preview before the skip, which discards it, and logs it when it is complete. */
     private CompletionStage<Answer> skipAndLog(RecoveryStatus status, String from) {
         String id = status.id();
+        Optional<GapTimes> times = previews.times(id);
         String skipped = previews.gap(id)
-                .map(gap -> "skipping " + gap.where() + ": " + entries(gap))
+                .map(gap -> "skipping " + gap.where() + ": " + entries(gap)
+                        + times.map(found -> ", " + found.text()).orElse(""))
                 .orElse("");
         CompletionStage<Optional<LossPreview>> loss = previews.of(id);
         return reply(recoveries.skip(id, status.lastCause())).thenApply(answer -> {
@@ -156,7 +162,7 @@ public final class LocalRecoveries {
             previews.onSkipped(id);
             loss.whenComplete((found, failure) ->
                     CommandAudit.skipped(id, from, failure == null ? found.orElse(null) : null, failure));
-            return answer.withNote(skipped);
+            return Answer.accepted(null, times.map(TimesView::of).orElse(null)).withNote(skipped);
         });
     }
 

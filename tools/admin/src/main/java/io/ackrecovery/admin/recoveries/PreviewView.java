@@ -1,5 +1,6 @@
 package io.ackrecovery.admin.recoveries;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ackrecovery.admin.Paragraph;
 import io.ackrecovery.admin.TermNames;
 import io.ackrecovery.supervisor.status.LossPreview;
@@ -7,8 +8,10 @@ import io.ackrecovery.supervisor.status.RecoveryStatus;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A preview of what a skip would lose, as JSON.
@@ -17,6 +20,7 @@ import java.util.List;
  * @param complete false if the transactions are only a part of those that a preview can find
  * @param reading whether the log is still being read, so that another request shows more
  * @param gap null if unknown
+ * @param times null if there is no gap, or this node does not look for times
  */
 record PreviewView(
         String preview,
@@ -25,6 +29,7 @@ record PreviewView(
         String id,
         String lastCause,
         RecoveryView.GapView gap,
+        @JsonInclude(JsonInclude.Include.NON_NULL) TimesView times,
         List<AffectedView> transactions,
         int transactionCount,
         List<String> notes,
@@ -41,7 +46,11 @@ record PreviewView(
         }
     }
 
-    static PreviewView of(RecoveryStatus status, LossPreview loss) {
+    /** The times are also a note, which every client shows. Only the note of an incomplete preview precedes it. */
+    static PreviewView of(RecoveryStatus status, LossPreview loss, Optional<TimesView> times) {
+        List<String> notes = new ArrayList<>(loss.notes());
+        int index = loss.coverage() == LossPreview.Coverage.COMPLETE ? 0 : Math.min(1, notes.size());
+        times.ifPresent(found -> notes.add(index, found.text()));
         return new PreviewView(
                 name(status),
                 loss.coverage() == LossPreview.Coverage.COMPLETE,
@@ -49,11 +58,12 @@ record PreviewView(
                 status.id(),
                 status.lastCause(),
                 RecoveryView.GapView.of(loss.gap()),
+                times.orElse(null),
                 loss.transactions().stream().map(AffectedView::of).toList(),
                 loss.transactionCount(),
-                loss.notes(),
+                notes,
                 Paragraph.of(
-                        loss.notes(),
+                        notes,
                         loss.cautions().stream()
                                 .map(caution -> Paragraph.caution(caution.note(), caution.lasts()))
                                 .toList()));
@@ -68,6 +78,7 @@ record PreviewView(
                 false,
                 status.id(),
                 status.lastCause(),
+                null,
                 null,
                 List.of(),
                 0,

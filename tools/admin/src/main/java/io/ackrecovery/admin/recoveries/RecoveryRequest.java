@@ -71,7 +71,10 @@ public record RecoveryRequest(
             if (status >= 400) {
                 return Answer.error(status, body.path("error").asText() + " (from node " + node + ")");
             }
-            return status == 202 ? Answer.accepted(node) : Answer.ok(Json.with(body, "node", node));
+            return status == 202
+                    ? Answer.accepted(
+                            node, Json.read(body.path("times"), TimesView.class).orElse(null))
+                    : Answer.ok(Json.with(body, "node", node));
         }
     }
 }
