@@ -43,11 +43,6 @@ public final class MessageRecordReader {
     /** Who has sent an entry, and when by that producer's clock. */
     public record Publication(String producer, Instant time) {}
 
-    /** By the clock of the producer; empty for an entry without readable metadata. */
-    public Optional<Instant> publishTime(LogEntry entry) {
-        return publication(entry).map(Publication::time);
-    }
-
     /** Empty for an entry without readable metadata. */
     public Optional<Publication> publication(LogEntry entry) {
         try {

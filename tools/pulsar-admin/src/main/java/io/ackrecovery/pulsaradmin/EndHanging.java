@@ -282,6 +282,9 @@ record EndHanging(
                 previews.all().stream().anyMatch(Preview::hasWork)
                         ? RulingText.effectOnUsers(previews.values("participants"), "transaction " + transaction)
                         : "Transaction " + transaction);
+        FirstMessageText.of(previews.all().stream().map(Preview::answer))
+                .ifPresent(first -> out.wrap(
+                        "  ", (first.ageInMillis() < 0 ? "" : "Open for " + first.age() + ". ") + first.sentences()));
         found.stream()
                 .filter(each -> !previews.names("participants").contains(Name.of(each)))
                 .forEach(out::participant);

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -80,12 +81,16 @@ record HangingText(Output out) {
                 .mapToLong(each -> each.hanging().path("ageInMillis").asLong())
                 .max()
                 .orElseThrow();
-        out.paragraph("  Transaction %s on %s %s, open for at least %s s"
+        Optional<FirstMessageText> first = FirstMessageText.of(reports.stream().map(Found::hanging));
+        out.paragraph("  Transaction %s on %s %s, open for %s"
                 .formatted(
                         transaction,
                         reports.size() == 1 ? "broker" : "brokers",
                         reports.stream().map(Found::broker).collect(Collectors.joining(", ")),
-                        age / 1000));
+                        first.filter(message -> message.ageInMillis() > age)
+                                .map(FirstMessageText::age)
+                                .orElse("at least " + age / 1000 + " s")));
+        first.ifPresent(message -> out.wrap("    ", message.sentences()));
         List<String> participants = all(reports, "participants").stream()
                 .map(Output::describe)
                 .distinct()

@@ -19,4 +19,26 @@ public record EndPreview(
         List<String> notes,
         List<String> facts,
         boolean ownsCoordinator,
-        boolean coordinatorUnloaded) {}
+        boolean coordinatorUnloaded,
+        @Nullable FirstMessage firstMessage) {
+
+    public EndPreview with(FirstMessage first) {
+        return new EndPreview(
+                broker,
+                transaction,
+                coordinator,
+                decision,
+                participants,
+                examinedTopics,
+                missingTopics,
+                notRecovered,
+                mayHaveCommitted,
+                abortedIn,
+                obstacles,
+                notes,
+                facts,
+                ownsCoordinator,
+                coordinatorUnloaded,
+                first);
+    }
+}

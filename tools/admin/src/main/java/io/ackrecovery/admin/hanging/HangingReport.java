@@ -38,6 +38,7 @@ public record HangingReport(
      * A transaction that two looks have found hanging.
      *
      * @param pending whether its logs have yet to be searched
+     * @param firstMessage null if it has none in this broker's topics, or that was not read
      */
     public record Hanging(
             String transaction,
@@ -51,7 +52,55 @@ public record HangingReport(
             String outcome,
             List<String> warnings,
             CommandParts commandParts,
-            boolean pending) {
+            boolean pending,
+            @Nullable FirstMessage firstMessage) {
+
+        /** As a check finds it, before any message is read. */
+        public Hanging(
+                String transaction,
+                String kind,
+                long ageInMillis,
+                @Nullable String decision,
+                List<Participant> participants,
+                List<String> commands,
+                List<String> facts,
+                String reason,
+                String outcome,
+                List<String> warnings,
+                CommandParts commandParts,
+                boolean pending) {
+            this(
+                    transaction,
+                    kind,
+                    ageInMillis,
+                    decision,
+                    participants,
+                    commands,
+                    facts,
+                    reason,
+                    outcome,
+                    warnings,
+                    commandParts,
+                    pending,
+                    null);
+        }
+
+        public Hanging with(FirstMessage first) {
+            return new Hanging(
+                    transaction,
+                    kind,
+                    ageInMillis,
+                    decision,
+                    participants,
+                    commands,
+                    facts,
+                    reason,
+                    outcome,
+                    warnings,
+                    commandParts,
+                    pending,
+                    first);
+        }
 
         /** Without a ruling or a command, since the logs may have either decision. */
         public Hanging asPending() {
@@ -67,7 +116,8 @@ public record HangingReport(
                     "undecided",
                     List.of(),
                     new CommandParts(List.of(), List.of(), false, false, false, List.of()),
-                    true);
+                    true,
+                    firstMessage);
         }
     }
 
@@ -82,6 +132,10 @@ public record HangingReport(
 
     /** Old transactions about which their coordinator gave no answer. */
     public record NotKnown(long coordinator, int transactions, String reason) {}
+
+    public HangingReport withTransactions(List<Hanging> listed) {
+        return new HangingReport(off, checkedAt, count, listed, notKnown, incomplete, pending, notExamined);
+    }
 
     /** Replaces {@link #notExamined}. */
     public HangingReport withNotExamined(List<String> texts) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Prints hanging transactions as text, the oldest first.
@@ -153,6 +154,12 @@ public record HangingTable(PrintWriter out, Colors paint, boolean all) {
                         .toList(),
                 FEW_PARTICIPANTS,
                 one -> text.sentences(label(one.state().name()), one.participant() + ": " + one.detail()));
+        list(
+                found.participants().stream()
+                        .flatMap(one -> Stream.ofNullable(one.firstMessage()))
+                        .toList(),
+                FEW_PARTICIPANTS,
+                first -> text.sentences(label("sent"), first));
         if (found.coordinatorEntry() != null) {
             text.sentences(
                     label("trimming"), "the coordinator keeps its log from entry " + found.coordinatorEntry() + " on");

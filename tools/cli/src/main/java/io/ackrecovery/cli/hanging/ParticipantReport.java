@@ -11,13 +11,15 @@ import org.jspecify.annotations.Nullable;
  * A topic or subscription of a hanging transaction; the components are fields of the JSON document.
  *
  * @param position the first held position in the topic, or the last for a cumulative acknowledgement
+ * @param firstMessage the producer, time and key of the transaction's first message in the topic, as sentences
  */
 public record ParticipantReport(
         String topic,
         @Nullable String subscription,
         State state,
         @Nullable String position,
-        String detail) {
+        String detail,
+        @Nullable String firstMessage) {
 
     public enum State {
         /** The transaction holds messages back. */
@@ -58,7 +60,10 @@ public record ParticipantReport(
                             hold.position(),
                             hold.text()
                                     + (markers.isEmpty() ? "" : "; the transaction was used after its " + markers)
-                                    + terminated);
+                                    + terminated,
+                            hold.origin()
+                                    .map(origin -> origin.text(participant.topic()) + " " + origin.keyText())
+                                    .orElse(null));
         }
         if (state instanceof ParticipantState.Unreadable unreadable) {
             return of(participant, State.unreadable, unreadable.cause());
@@ -76,7 +81,7 @@ public record ParticipantReport(
     }
 
     private static ParticipantReport of(ParticipantId participant, State state, String detail) {
-        return new ParticipantReport(participant.topic(), participant.subscription(), state, null, detail);
+        return new ParticipantReport(participant.topic(), participant.subscription(), state, null, detail, null);
     }
 
     ParticipantId participant() {

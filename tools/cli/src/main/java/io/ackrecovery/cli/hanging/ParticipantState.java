@@ -1,6 +1,7 @@
 package io.ackrecovery.cli.hanging;
 
 import io.ackrecovery.cli.internal.TopicEntries;
+import io.ackrecovery.operations.account.MessageOrigin;
 import io.ackrecovery.operations.hanging.Trace;
 import io.ackrecovery.operations.survey.ParticipantLog;
 import io.ackrecovery.store.internal.Decision;
@@ -34,6 +35,17 @@ sealed interface ParticipantState {
      *
      * @param position the first held position in the topic; the last one for a cumulative acknowledgement
      * @param earliest and {@code latest} bound the time of the transaction's first record
+     * @param origin that of its first message in a topic
      */
-    record Hold(String position, String text, Optional<Instant> earliest, Optional<Instant> latest) {}
+    record Hold(
+            String position,
+            String text,
+            Optional<Instant> earliest,
+            Optional<Instant> latest,
+            Optional<MessageOrigin> origin) {
+
+        Hold(String position, String text, Optional<Instant> earliest, Optional<Instant> latest) {
+            this(position, text, earliest, latest, Optional.empty());
+        }
+    }
 }

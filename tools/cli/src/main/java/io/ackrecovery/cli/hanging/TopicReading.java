@@ -4,6 +4,7 @@ import io.ackrecovery.cli.TransactionReplay;
 import io.ackrecovery.cli.hanging.ParticipantState.Hold;
 import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.operations.account.MessageOrigin;
 import io.ackrecovery.operations.hanging.Traces;
 import io.ackrecovery.operations.survey.LedgerFacts;
 import io.ackrecovery.operations.survey.ReadOnlyCluster;
@@ -13,6 +14,7 @@ import io.ackrecovery.store.record.MessageRecord;
 import io.ackrecovery.store.record.MessageRecord.Kind;
 import io.ackrecovery.store.record.MessageRecordReader;
 import io.ackrecovery.store.record.TxnId;
+import io.netty.buffer.Unpooled;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
@@ -34,7 +36,7 @@ final class TopicReading {
     private final BufferTransactions transactions = new BufferTransactions(aborted -> false);
     private final MessageRecordReader reader = new MessageRecordReader();
     private final Traces traces;
-    private final Map<TxnId, Instant> published = new HashMap<>();
+    private final Map<TxnId, MessageOrigin> origins = new HashMap<>();
     private final Map<TxnId, LogPosition> open = new HashMap<>();
 
     TopicReading(String log, Set<TxnId> wanted, Traces traces) {
@@ -72,7 +74,10 @@ final class TopicReading {
             // A broker hides the later messages of an aborted transaction, and does not wait for them.
             open.remove(record.txnId());
         } else if (open.containsKey(record.txnId())) {
-            reader.publishTime(entry).ifPresent(time -> published.putIfAbsent(record.txnId(), time));
+            origins.computeIfAbsent(
+                    record.txnId(),
+                    first -> MessageOrigin.of(Unpooled.wrappedBuffer(entry.payload()))
+                            .orElse(null));
         }
     }
 
@@ -92,10 +97,11 @@ final class TopicReading {
     ParticipantState result(boolean isTerminated) {
         Map<TxnId, Hold> holds = new HashMap<>();
         open.forEach((transaction, first) -> {
-            Optional<Instant> time = Optional.ofNullable(published.get(transaction));
+            Optional<MessageOrigin> origin = Optional.ofNullable(origins.get(transaction));
+            Optional<Instant> time = origin.map(MessageOrigin::sentAt);
             holds.put(
                     transaction,
-                    new Hold(first.toString(), "consumers get no message from " + first + " on", time, time));
+                    new Hold(first.toString(), "consumers get no message from " + first + " on", time, time, origin));
         });
         return new ParticipantState.Read(
                 holds,

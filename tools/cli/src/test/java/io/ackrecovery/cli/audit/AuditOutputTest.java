@@ -145,7 +145,12 @@ class AuditOutputTest {
                         "its coordinator does not have it",
                         null,
                         List.of(new ParticipantReport(
-                                TOPIC, null, ParticipantReport.State.held, null, "holds entry 52:" + id.leastBits())),
+                                TOPIC,
+                                null,
+                                ParticipantReport.State.held,
+                                null,
+                                "holds entry 52:" + id.leastBits(),
+                                null)),
                         null,
                         Ruling.of(facts).commands(id, List.of(TOPIC), false),
                         Fact.names(facts)))

@@ -12,6 +12,8 @@ public final class Escapes {
     /** Characters that control the terminal, are invisible, or reorder the text around them. */
     private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
 
+    private static final Pattern NOT_IN_QUOTES = Pattern.compile(INVISIBLE.pattern() + "|['\\\\]");
+
     private static final Pattern UNUSUAL = Pattern.compile("[^ -~]");
     private static final Pattern NOT_ASCII = Pattern.compile("[^\\x00-~]");
 
@@ -25,6 +27,11 @@ public final class Escapes {
             boolean shown = !INVISIBLE.matcher(character).matches() && encoder.canEncode(character);
             return shown ? character : replacement(character);
         });
+    }
+
+    /** Marks users' text within a sentence. {@link Wrapping} keeps it in one line, so it cannot pose as a command. */
+    public static String quoted(String text) {
+        return "'" + NOT_IN_QUOTES.matcher(text).replaceAll(match -> replacement(match.group())) + "'";
     }
 
     /** The same JSON, whatever encoding its reader assumes. */

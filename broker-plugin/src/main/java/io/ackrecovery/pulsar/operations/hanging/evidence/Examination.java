@@ -137,7 +137,8 @@ public record Examination(
                 notes,
                 Fact.names(evidence.facts()),
                 ownsCoordinator,
-                coordinatorAnswer.equals(Coordinators.notLoaded()));
+                coordinatorAnswer.equals(Coordinators.notLoaded()),
+                null);
     }
 
     /** Without the coordinator, what the logs say, so that a client can compare this field between brokers. */

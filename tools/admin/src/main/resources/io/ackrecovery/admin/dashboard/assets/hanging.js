@@ -38,12 +38,18 @@ async function adviceFor(access, {facts, warnings, pending}) {
     || {paragraphs: (warnings ?? []).map(caution), commit: preview("commit"), abort: preview("abort"), section: "docs/hanging.md#find-and-end-them"};
 }
 
+/** A broker that has not begun a transaction knows only since when it has seen it. */
+function ageText({ageInMillis, firstMessage}) {
+  return firstMessage?.ageInMillis > ageInMillis ? `${span(firstMessage.ageInMillis)} by its producer's clock` : `at least ${span(ageInMillis)}`;
+}
+
 /** Each transaction has its own commands, so that no block of them ends several. */
-function transactionItem({transaction, kind, participants, commands, commandParts, node, index}, advice) {
+function transactionItem({transaction, kind, participants, commands, commandParts, firstMessage, node, index}, advice) {
   const {decisions, previews} = commandParts;
   const age = element("span");
   age.dataset.index = index;
   return element("li", element("p", element("b", transaction), `${node ? ` on ${node}` : ""} ${KINDS[kind] ?? kind}`, age),
+    ...(firstMessage ? [element("p", `${firstMessage.text} ${firstMessage.keyText}`)] : []),
     ...paragraphs(participants.map((each) => `${topicName(each)}${each.subscription === null ? "" : `, subscription ${each.subscription}`}: ${each.state}`)),
     element("ul", ...commands.map((command, at) => step([advice[decisions[at]].action], [{command, preview: previews[at]}]))));
 }
@@ -97,7 +103,7 @@ export async function watchHanging(access) {
         : `${plural(body.count, "hanging transaction", "hanging transactions")} on ${where}`;
       byId("hanging-note").textContent = notes(body);
       // A redraw would drop the selection of a command.
-      const text = JSON.stringify(body.transactions.map((each) => ({...each, ageInMillis: 0})));
+      const text = JSON.stringify(body.transactions, (name, value) => name === "ageInMillis" ? 0 : value);
       if (text !== drawn) {
         drawn = text;
         const items = [];
@@ -108,7 +114,7 @@ export async function watchHanging(access) {
         byId("hanging-list").replaceChildren(...items);
       }
       byId("hanging-list").querySelectorAll("span").forEach((age) => {
-        age.textContent = `, open for at least ${span(body.transactions[age.dataset.index].ageInMillis)}`;
+        age.textContent = `, open for ${ageText(body.transactions[age.dataset.index])}`;
       });
     } else {
       // A hidden section says that none hang.

@@ -1,0 +1,41 @@
+package io.ackrecovery.admin.hanging;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The first message of an open transaction in one topic, as JSON; openapi.json explains the fields. An answer must have
+ * it in a field named {@code firstMessage}, where {@code MessageKeys} finds it.
+ *
+ * @param ageInMillis by the producer's clock, so it must decide nothing
+ */
+public record FirstMessage(
+        String topic,
+        String position,
+        String producer,
+        String sentAt,
+        long ageInMillis,
+        @Nullable String key,
+        String keyKind,
+        String text,
+        String keyText) {
+
+    /** For a caller that may not consume from the topic, and for anything that is stored. */
+    public FirstMessage withoutKey() {
+        return new FirstMessage(
+                topic,
+                position,
+                producer,
+                sentAt,
+                ageInMillis,
+                null,
+                "withheld",
+                text,
+                "Its key needs the right to consume from that topic.");
+    }
+
+    /** Keeps users' text out of logs. */
+    @Override
+    public String toString() {
+        return "message " + position + " of " + topic;
+    }
+}

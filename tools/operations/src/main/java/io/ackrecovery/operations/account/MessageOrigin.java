@@ -1,0 +1,108 @@
+package io.ackrecovery.operations.account;
+
+import io.ackrecovery.operations.text.Escapes;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Optional;
+import org.apache.pulsar.common.api.proto.MessageMetadata;
+import org.apache.pulsar.common.api.proto.SingleMessageMetadata;
+import org.apache.pulsar.common.compression.CompressionCodecProvider;
+import org.apache.pulsar.common.protocol.Commands;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Who has sent a message, when, and with which key. The producer's name and the key are users' text, and are cut.
+ *
+ * @param sentAt by the producer's clock, so it must decide nothing
+ * @param key null unless its kind is text or Base64
+ */
+public record MessageOrigin(
+        String producer, Instant sentAt, @Nullable String key, KeyKind keyKind) {
+
+    /** In code points. */
+    static final int MAX_TEXT = 100;
+
+    /** A larger batch is not decompressed for a key. */
+    private static final int MAX_BATCH_BYTES = 8 << 20;
+
+    public enum KeyKind {
+        TEXT,
+        BASE64,
+        NONE,
+        /** If there is a key, it is inside a batch that is encrypted, too large, or was not read. */
+        UNREADABLE
+    }
+
+    /** Of the first message in an entry; empty unless that belongs to a transaction. Does not change the buffer. */
+    public static Optional<MessageOrigin> of(ByteBuf entry) {
+        try {
+            ByteBuf rest = entry.duplicate();
+            MessageMetadata message = new MessageMetadata();
+            Commands.parseMessageMetadata(rest, message);
+            if (!message.hasTxnidMostBits()) {
+                return Optional.empty();
+            }
+            MessageOrigin keyless = new MessageOrigin(
+                    cut(message.getProducerName()), Instant.ofEpochMilli(message.getPublishTime()), null, KeyKind.NONE);
+            // The Java client copies the key of a batch's first message to the batch. Not all clients do.
+            if (message.hasPartitionKey()) {
+                return Optional.of(keyless.with(message.getPartitionKey(), message.isPartitionKeyB64Encoded()));
+            }
+            return Optional.of(message.hasNumMessagesInBatch() ? keyless.withKeyInBatch(message, rest) : keyless);
+        } catch (RuntimeException notAMessage) {
+            return Optional.empty();
+        }
+    }
+
+    private MessageOrigin withKeyInBatch(MessageMetadata batch, ByteBuf payload) {
+        MessageOrigin unreadable = new MessageOrigin(producer, sentAt, null, KeyKind.UNREADABLE);
+        if (batch.getEncryptionKeysCount() > 0
+                || batch.getUncompressedSize() > MAX_BATCH_BYTES
+                || !payload.isReadable()) {
+            return unreadable;
+        }
+        try {
+            ByteBuf messages = CompressionCodecProvider.getCompressionCodec(batch.getCompression())
+                    .decode(payload, batch.getUncompressedSize());
+            try {
+                SingleMessageMetadata first = new SingleMessageMetadata();
+                first.parseFrom(messages, messages.readInt());
+                return first.hasPartitionKey() ? with(first.getPartitionKey(), first.isPartitionKeyB64Encoded()) : this;
+            } finally {
+                messages.release();
+            }
+        } catch (IOException | RuntimeException | LinkageError undecodable) {
+            return unreadable;
+        }
+    }
+
+    private MessageOrigin with(String found, boolean isBase64) {
+        return new MessageOrigin(producer, sentAt, cut(found), isBase64 ? KeyKind.BASE64 : KeyKind.TEXT);
+    }
+
+    private static String cut(String text) {
+        return text.codePointCount(0, text.length()) <= MAX_TEXT
+                ? text
+                : text.substring(0, text.offsetByCodePoints(0, MAX_TEXT)) + "...";
+    }
+
+    /** A sentence without the key. */
+    public String text(String topic) {
+        return "Producer " + Escapes.quoted(producer) + " sent its first message to " + topic + " at " + sentAt + ".";
+    }
+
+    /** A sentence that follows {@link #text}. */
+    public String keyText() {
+        if (key == null) {
+            return keyKind == KeyKind.NONE ? "It has no key." : "Its key, if any, cannot be read from its batch.";
+        }
+        return "Its key is " + Escapes.quoted(key) + (keyKind == KeyKind.BASE64 ? " in Base64." : ".");
+    }
+
+    /** Keeps users' text out of logs. */
+    @Override
+    public String toString() {
+        return "message sent at " + sentAt;
+    }
+}
