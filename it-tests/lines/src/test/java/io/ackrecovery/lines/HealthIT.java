@@ -110,8 +110,9 @@ class HealthIT {
         assertThat(read(first, "diagnosis?topic=" + HEALTHY_TOPIC).get("findings"))
                 .isEmpty();
 
-        shell.paste(command(both, " skip "));
-        shell.paste(command(awaitFinding("recovery_stopped", 1), " skip "));
+        for (String topic : List.of(FIRST + "near", SECOND + "far")) {
+            shell.paste(command(both, " skip --topic " + topic));
+        }
         try (Consumer<Integer> consumer = client.subscribe(SECOND + "far")) {
             assertThat(client.deliveredBeforeNext(consumer)).contains(0, 35, 39).doesNotContain(1, 34);
         }

@@ -81,8 +81,6 @@ class InstalledRepairIT {
                     .map(Message::getValue)
                     .containsExactly(1, 2);
 
-            // The subscription and the topic share a finding, which has the command for one of them.
-            paste("diagnose", " skip ");
             paste("diagnose", " skip ");
             paste("diagnose " + OUTPUT, " reset-cursor ");
         }

@@ -8,13 +8,20 @@ import java.util.List;
  */
 public record Paragraph(String kind, String text) {
 
+    private static final String LASTING = "lasting_caution";
+
     public static Paragraph note(String text) {
         return new Paragraph("note", text);
     }
 
     /** @param lasts whether it still holds after its step */
     public static Paragraph caution(String text, boolean lasts) {
-        return new Paragraph(lasts ? "lasting_caution" : "caution", text);
+        return new Paragraph(lasts ? LASTING : "caution", text);
+    }
+
+    /** Whether it is a caution that still holds after its step. */
+    public boolean lasts() {
+        return kind.equals(LASTING);
     }
 
     /** @param cautions those of the texts that are no notes */

@@ -133,6 +133,7 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
                         "Shows what a stopped recovery has lost and, with --yes, continues without it",
                         parameters(
                                 flag("Skip the lost data permanently", YES),
+                                flag("Skip in every stopped recovery of the --kind", ALL_STOPPED),
                                 flag("Skip only unavailable snapshots: read their whole topics instead", SNAPSHOT),
                                 flag(
                                         "Skip entries that stay unavailable. After lost disks, use repair instead",
@@ -363,6 +364,10 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
         if (isSet(options, SNAPSHOT) && isSet(options, UNAVAILABLE)) {
             throw refusal("Specify either --snapshot or --unavailable");
         }
+        if (isSet(options, ALL_STOPPED)
+                && (options.get(KIND) == null || isSet(options, SNAPSHOT) || isSet(options, UNAVAILABLE))) {
+            throw refusal("--all-stopped needs --kind, and neither --snapshot nor --unavailable");
+        }
         if (isSet(options, SNAPSHOT)) {
             skipSnapshots(options, recoveries, out);
             return;
@@ -370,6 +375,10 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
         Optional<String> kind = Optional.ofNullable((String) options.get(KIND));
         if (kind.isPresent() && !KINDS.contains(kind.get())) {
             throw refusal("--kind must be one of " + String.join(", ", KINDS));
+        }
+        if (isSet(options, ALL_STOPPED)) {
+            new SkipAll(recoveries, out, kind.orElseThrow(), isSet(options, YES)).run(RecoveryFilter.of(options));
+            return;
         }
         if (isSet(options, UNAVAILABLE)) {
             new SkipUnavailable(recoveries, out, RecoveryFilter.of(options), kind).run(isSet(options, YES));

@@ -41,6 +41,7 @@ record Repair(BrokerApi api, Output out) {
             case "previewed" -> printPreview(report);
             case "refused" -> {
                 out.document(report);
+                printSkips();
                 throw failure(report, "Nothing was changed.");
             }
             default -> printResult(report);
@@ -66,6 +67,29 @@ record Repair(BrokerApi api, Output out) {
             }
         }
         return (ObjectNode) report;
+    }
+
+    /** A skip gives up the entries of one log, whatever keeps the repair from examining all others. */
+    private void printSkips() throws Exception {
+        if (out.json()) {
+            return;
+        }
+        JsonNode diagnosis;
+        try {
+            diagnosis = api.get("diagnosis/cluster?search=false");
+        } catch (PulsarAdminException failed) {
+            out.note("Whether a skip can help is not known. Run diagnose.");
+            return;
+        }
+        for (JsonNode finding : diagnosis.path("findings")) {
+            List<JsonNode> steps = Output.elements(finding.path("steps"));
+            if (steps.stream().anyMatch(step -> step.hasNonNull("skips"))) {
+                out.paragraph("The repair has refused, but these steps let recoveries go on without it:");
+                steps.stream()
+                        .filter(step -> !step.path("command").asText().contains(TOOL + "repair "))
+                        .forEach(step -> Step.of(step).print(out));
+            }
+        }
     }
 
     private void printPreview(JsonNode report) {

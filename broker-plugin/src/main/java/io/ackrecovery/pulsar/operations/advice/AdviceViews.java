@@ -6,6 +6,7 @@ import io.ackrecovery.operations.advice.Advice;
 import io.ackrecovery.operations.advice.Caution;
 import io.ackrecovery.operations.advice.EndAdvice;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Turns advice into fields, so that no client has to recognize a sentence or take a command apart. */
@@ -29,6 +30,14 @@ public final class AdviceViews {
                 step.preview(),
                 log == null || log.topic() == null ? null : new Diagnosis.Skipped(log.topic(), log.subscription()),
                 false);
+    }
+
+    /** A step that only has cautions to read. */
+    public static Diagnosis.Step step(String action, List<Paragraph> cautions) {
+        List<Paragraph> paragraphs = Stream.concat(Stream.of(Paragraph.note(action)), cautions.stream())
+                .toList();
+        String text = paragraphs.stream().map(Paragraph::text).collect(Collectors.joining(" "));
+        return new Diagnosis.Step(text, null, paragraphs, null, null, false);
     }
 
     public static List<Paragraph> explanation(EndAdvice advice) {

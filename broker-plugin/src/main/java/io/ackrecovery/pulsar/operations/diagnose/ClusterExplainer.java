@@ -25,9 +25,9 @@ record ClusterExplainer(ClusterFacts seen, long now) {
         List<Diagnosis.Finding> findings = new ArrayList<>();
         BookieEvidence bookies = BookieEvidence.of(seen);
         Advice.Step repair = BookieAdvice.toRepair(seen.suspects());
-        new ClusterFindings(seen)
-                .all(now)
-                .forEach(draft -> findings.add(draft.checkedAgainst(bookies).finish("", now, printed, repair)));
+        List<Draft> drafts = new ClusterFindings(seen).all(now);
+        WayOut.addTo(drafts);
+        drafts.forEach(draft -> findings.add(draft.checkedAgainst(bookies).finish("", now, printed, repair)));
         List<String> omitted = new ArrayList<>(seen.omitted());
         if (!seen.missing().isEmpty()) {
             omitted.add("the recoveries and transactions of the brokers that are missing");

@@ -91,7 +91,7 @@ record ClusterFacts(
         Stream<CopyFacts> ofRecoveries = brokers.stream()
                 .flatMap(broker -> Stream.concat(
                         broker.coordinators().stream(),
-                        broker.groups().stream().flatMap(group -> group.examples().stream())))
+                        broker.groups().stream().flatMap(group -> group.listed().stream())))
                 .flatMap(each -> Stream.ofNullable(each.failure()))
                 .flatMap(each -> Stream.ofNullable(each.copies()));
         Stream.concat(ofRecoveries, storage().flatMap(StorageFacts::copies))

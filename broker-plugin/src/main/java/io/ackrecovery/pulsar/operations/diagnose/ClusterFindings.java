@@ -243,7 +243,9 @@ record ClusterFindings(ClusterFacts seen) {
 
     private Draft describe(RecoveryGroup group, Draft draft) {
         draft.inCluster(group.count()).since(group.since());
-        for (RecoveryFacts example : group.examples()) {
+        boolean needsOperator = group.stopped() && !group.waitsForOwner();
+        List<RecoveryFacts> named = needsOperator && !group.hasCoordinators() ? group.listed() : group.examples();
+        for (RecoveryFacts example : named) {
             RecoveryFacts.Failure failure = example.failure();
             draft.detail(
                     name(example) + ": " + (failure == null ? RecoveryFindings.progress(example) : failure.text()));
@@ -251,7 +253,9 @@ record ClusterFindings(ClusterFacts seen) {
                 draft.in(example.topic(), null);
             }
         }
-        more(draft, group.count());
+        if (group.count() > named.size()) {
+            draft.detail("And " + (group.count() - named.size()) + " more.");
+        }
         RecoveryFacts first = group.examples().get(0);
         RecoveryFacts.Failure failure = first.failure();
         draft.section(RecoveryFindings.section(first));
@@ -274,11 +278,10 @@ record ClusterFindings(ClusterFacts seen) {
         } else if (group.lacksBookies() && !group.stopped()) {
             draft.ends(RecoveryFindings.LEDGER_POSSIBLE, null);
         } else {
-            draft.steps(RecoveryFindings.advice(first, failure, seen.cleanUp()));
+            draft.steps(new GroupAdvice(group, seen).advice());
         }
-        boolean needsOperator = group.stopped() && !group.waitsForOwner();
-        if (group.count() > 1) {
-            draft.step(Advice.forTheOthers(!needsOperator));
+        if (group.count() > 1 && !needsOperator) {
+            draft.step(Advice.toListRecoveries());
         }
         if (group.waitsForOwner()) {
             return draft.ends(RecoveryFindings.CALL_RETURNS, null);

@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
+import com.google.common.collect.Iterables;
 import io.ackrecovery.admin.Paragraph;
 import io.ackrecovery.admin.TermNames;
 import io.ackrecovery.admin.diagnose.Diagnosis;
@@ -18,6 +19,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,6 +34,10 @@ final class Draft {
 
     final Cause cause;
     final Set<String> suspects = new HashSet<>();
+
+    /** The steps that give up entries. They are printed only where {@link WayOut} puts them. */
+    final Set<Advice.Step> skips = new LinkedHashSet<>();
+
     private final String summary;
     private final Set<String> topics = new LinkedHashSet<>();
     private final List<Paragraph> details = new ArrayList<>();
@@ -116,6 +122,10 @@ final class Draft {
         return this;
     }
 
+    Stream<Paragraph> details() {
+        return details.stream();
+    }
+
     /** The number is kept apart from the details, because equal details of partitions merge without adding up. */
     Draft unacknowledged(long messages) {
         unacknowledged = Objects.requireNonNullElse(unacknowledged, 0L) + messages;
@@ -147,7 +157,15 @@ final class Draft {
     }
 
     Draft step(Advice.Step step) {
-        steps.add(AdviceViews.step(step));
+        if (step.skipsEntries()) {
+            skips.add(step);
+            return this;
+        }
+        return step(AdviceViews.step(step));
+    }
+
+    Draft step(Diagnosis.Step step) {
+        steps.add(step);
         return this;
     }
 
@@ -163,6 +181,7 @@ final class Draft {
         ledgers.addAll(deeper.ledgers);
         details.addAll(deeper.details);
         steps.addAll(deeper.steps);
+        skips.addAll(deeper.skips);
         inherited.addAll(deeper.steps);
         section = deeper.section;
         if (!Boolean.FALSE.equals(endsByItself)) {
@@ -212,6 +231,7 @@ final class Draft {
 
     Draft merge(Draft same) {
         topics.addAll(same.topics);
+        skips.addAll(same.skips);
         if (same.unacknowledged != null) {
             unacknowledged(same.unacknowledged);
         }
@@ -298,8 +318,12 @@ final class Draft {
     /** A command that is pasted a second time fails, or does harm. */
     private List<Diagnosis.Step> newSteps(Set<Diagnosis.Step> printed) {
         List<Diagnosis.Step> own = new ArrayList<>(steps);
-        if (own.removeIf(step -> printed.contains(step) && (step.command() != null || inherited.contains(step)))) {
-            own.add(AdviceViews.REFERENCE);
+        Predicate<Diagnosis.Step> isRepeated =
+                step -> printed.contains(step) && (step.command() != null || inherited.contains(step));
+        int first = Iterables.indexOf(own, isRepeated::test);
+        if (own.removeIf(isRepeated)) {
+            // A retry must not seem to follow the skips.
+            own.add(skips.isEmpty() ? own.size() : first, AdviceViews.REFERENCE);
         }
         printed.addAll(steps);
         return List.copyOf(own);

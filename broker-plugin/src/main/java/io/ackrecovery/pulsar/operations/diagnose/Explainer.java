@@ -51,14 +51,10 @@ record Explainer(Observations seen, long now) {
         }
         Advice.Step repair = repair(drafts, cluster);
         BookieEvidence bookies = BookieEvidence.of(cluster, seen, drafts);
-        Set<Diagnosis.Step> printed = new HashSet<>();
-        List<Diagnosis.Finding> findings = new ArrayList<>();
-        for (Draft draft : merged.values().stream()
+        List<Draft> listed = new ArrayList<>(merged.values().stream()
                 .sorted(Comparator.comparing(each -> each.cause))
                 .limit(MAX_LISTED)
-                .toList()) {
-            findings.add(draft.checkedAgainst(bookies).finish(seen.topic(), now, printed, repair));
-        }
+                .toList());
         Set<String> explained = seen.coordinators().stream()
                 .filter(each -> lacksConsumers
                         || seen.transactions().stream().anyMatch(open -> RecoveryFindings.isCoordinatorOf(open, each)))
@@ -67,8 +63,11 @@ record Explainer(Observations seen, long now) {
         new ClusterFindings(cluster)
                 .shared(coordinator -> !explained.contains(coordinator.log())).stream()
                         .map(draft -> seen.isForTenant() ? draft.forTenant() : draft)
-                        .forEach(draft ->
-                                findings.add(draft.checkedAgainst(bookies).finish(seen.topic(), now, printed, repair)));
+                        .forEach(listed::add);
+        WayOut.addTo(listed);
+        Set<Diagnosis.Step> printed = new HashSet<>();
+        List<Diagnosis.Finding> findings = new ArrayList<>();
+        listed.forEach(draft -> findings.add(draft.checkedAgainst(bookies).finish(seen.topic(), now, printed, repair)));
         return new Diagnosis(
                 seen.topic(), seen.subscription(), Draft.time(now), findings, new Coverage(seen).checked(), incomplete);
     }

@@ -91,7 +91,7 @@ record LedgerChecks(PulsarService broker, TransactionLookup transactions, Unfini
                         Stages.forEach(
                                 facts.groups(),
                                 MAX_RECOVERIES,
-                                group -> withCopies(group.examples(), MAX_RECOVERIES)
+                                group -> withCopies(group.listed(), MAX_RECOVERIES)
                                         .thenApply(group::with)),
                         facts::with);
     }

@@ -54,6 +54,11 @@ record RecoveryFacts(
             this(problem, text, ledger, bookies, skippable, null, null, false);
         }
 
+        /** For advice that also concerns the ledgers of other recoveries. */
+        Failure withoutLedger() {
+            return new Failure(problem, text, null, bookies, skippable, copies, tieredStorage, inPolicies);
+        }
+
         boolean lacksBookies() {
             return problem == Problem.UNAVAILABLE && isLackOfBookies(text);
         }

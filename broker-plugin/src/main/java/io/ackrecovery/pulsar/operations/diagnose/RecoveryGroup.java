@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
+import io.ackrecovery.log.LogKind;
 import io.ackrecovery.operations.advice.Problem;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.util.Comparator;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param problem null if the recoveries are slow, and have not failed
  * @param since the earliest beginning, in milliseconds since 1970
  * @param examples the first recoveries by the name of the log, so that each broker gives the same steps
+ * @param further the next ones, which get their commands too. A broker of 2.0.0 sends none, and would print all examples
  * @param bookies the bookies that store the unavailable entries, if known
  */
 record RecoveryGroup(
@@ -23,9 +25,11 @@ record RecoveryGroup(
         int count,
         long since,
         List<RecoveryFacts> examples,
+        @Nullable List<RecoveryFacts> further,
         List<String> bookies) {
 
     static final int MAX_EXAMPLES = 3;
+    static final int MAX_LISTED = LedgerChecks.MAX_RECOVERIES;
 
     private static final Comparator<RecoveryGroup> WORST_FIRST = Comparator.comparing(
                     (RecoveryGroup group) -> !group.stopped)
@@ -44,6 +48,7 @@ record RecoveryGroup(
                 1,
                 recovery.since(),
                 List.of(recovery),
+                List.of(),
                 failure == null ? List.of() : failure.bookies());
     }
 
@@ -54,8 +59,28 @@ record RecoveryGroup(
         return List.copyOf(byCause.values());
     }
 
-    RecoveryGroup with(List<RecoveryFacts> sameExamples) {
-        return new RecoveryGroup(stopped, problem, count, since, sameExamples, bookies);
+    /** The examples, and then the further recoveries. */
+    List<RecoveryFacts> listed() {
+        return further == null
+                ? examples
+                : Stream.concat(examples.stream(), further.stream()).toList();
+    }
+
+    /** Replaces what is {@link #listed}. */
+    RecoveryGroup with(List<RecoveryFacts> listed) {
+        return new RecoveryGroup(
+                stopped,
+                problem,
+                count,
+                since,
+                listed.stream().limit(MAX_EXAMPLES).toList(),
+                listed.stream().limit(MAX_LISTED).skip(MAX_EXAMPLES).toList(),
+                bookies);
+    }
+
+    /** A group has either only coordinators, or topics and subscriptions. */
+    boolean hasCoordinators() {
+        return LogKind.of(examples.get(0).log()) == LogKind.COORDINATOR;
     }
 
     boolean waitsForOwner() {
@@ -84,17 +109,18 @@ record RecoveryGroup(
 
     private RecoveryGroup and(RecoveryGroup other) {
         return new RecoveryGroup(
-                stopped,
-                problem,
-                count + other.count,
-                Math.min(since, other.since),
-                Stream.concat(examples.stream(), other.examples.stream())
+                        stopped,
+                        problem,
+                        count + other.count,
+                        Math.min(since, other.since),
+                        List.of(),
+                        List.of(),
+                        Stream.concat(bookies.stream(), other.bookies.stream())
+                                .distinct()
+                                .sorted()
+                                .toList())
+                .with(Stream.concat(listed().stream(), other.listed().stream())
                         .sorted(Comparator.comparing(RecoveryFacts::log))
-                        .limit(MAX_EXAMPLES)
-                        .toList(),
-                Stream.concat(bookies.stream(), other.bookies.stream())
-                        .distinct()
-                        .sorted()
                         .toList());
     }
 }

@@ -70,13 +70,14 @@ final class LedgerSurvey {
     }
 
     private void findLastEntry(long counted) {
-
         if (!ledger.isClosed()) {
             for (BookieId bookie : ledger.getEnsembleAt(lastFragment())) {
                 if (lastOn(bookie).isReadError()) {
                     throw new RepairStopped("Bookie " + bookie + " cannot read its last entry of the open ledger "
                             + ledger.getLedgerId()
-                            + ", but may have the others. Repair its disk, or stop it to give up all its data.");
+                            + ", but may have the others. If the topic or coordinator that writes this ledger is loaded,"
+                            + " unload it, which closes the ledger, and repeat the repair. Otherwise repair that disk."
+                            + " Stop the bookie only if you give up all its data.");
                 }
             }
         }

@@ -301,6 +301,7 @@ class ExplainerTest {
                             false, problem == Problem.LOST, 44L, BookieAdvice.Disks.KNOWN, CleanUp.UNKNOWN));
 
             assertThat(only("recovery_stopped").steps())
+                    .filteredOn(step -> !step.text().contains("the inputs"))
                     .isEqualTo(advice.steps().stream()
                             .map(step -> step.equals(BookieAdvice.REPAIR)
                                     ? BookieAdvice.toRepair(List.of("bk2:3181"))
@@ -319,7 +320,7 @@ class ExplainerTest {
         loaded(TOPIC, waiting(NONE, ""));
         List<Finding> findings = cluster.diagnose().findings();
         assertThat(findings).extracting(Finding::cause).containsExactly("recovery_stopped", "no_consumer");
-        assertThat(findings.get(0).steps().get(1).text()).contains("keep transactional clients stopped");
+        assertThat(findings.get(0).steps().get(2).text()).contains("keep transactional clients stopped");
     }
 
     @Test
@@ -327,7 +328,7 @@ class ExplainerTest {
         String input = "persistent://t/n/input";
         open(Fact.COMMITTING, new Participant(input, "s", "", false));
         recovering(recovery("log", input, "s", RecoveryPhase.STOPPED, Problem.LOST));
-        assertThat(commands(only("transaction_ending"))).endsWith(AdminCommands.skip(input, "s"));
+        assertThat(commands(only("transaction_ending"))).contains(AdminCommands.skip(input, "s"));
         recovering(recovery("log", input, "unrelated", RecoveryPhase.STOPPED, Problem.LOST));
         assertThat(commands(only("transaction_ending")))
                 .singleElement()

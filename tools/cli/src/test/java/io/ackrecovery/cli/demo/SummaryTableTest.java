@@ -35,7 +35,7 @@ class SummaryTableTest {
                 .satisfiesExactly(
                         first -> assertThat(first)
                                 .startsWith("          remedy: - If you can restore ledger 11, do that and retry"),
-                        second -> assertThat(second).startsWith("                  - Otherwise skip the data"));
+                        second -> assertThat(second).startsWith("                  - If no retry can help, skip"));
         assertThat(OfflineAdvice.text(remedy)).containsPattern("^If [^.]*\\. Otherwise ");
     }
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The only table of what an operator should do, together with {@link BookieAdvice}, {@link Caution}, {@link
  * CertificateAdvice}, {@link CursorAdvice}, {@link EndAdvice}, {@link FailureAdvice}, {@link NewLedgerAdvice}, {@link
- * PlacementAdvice}, {@link PolicyAdvice}, {@link RepairAdvice}, {@link SnapshotAdvice}, {@link TieredStorageAdvice} and {@link TopicAdvice}. This part is about skips,
+ * PlacementAdvice}, {@link PolicyAdvice}, {@link RepairAdvice}, {@link SkipAdvice}, {@link SnapshotAdvice}, {@link TieredStorageAdvice} and {@link TopicAdvice}. This part is about skips,
  * transactions and the Pulsar cluster.
  *
  * <p>The command line, previews and {@code diagnose} present it, and print the text of a step before its command.
@@ -78,6 +78,11 @@ public record Advice(List<Step> steps) {
             return new Step(action, List.of(), command);
         }
 
+        /** Whether it gives up entries of a log. The skip of a snapshot loses nothing. */
+        public boolean skipsEntries() {
+            return skipped != null && !warnings.equals(beforeSkipOfSnapshot());
+        }
+
         /** All that must be read before the command. */
         public String text() {
             return Stream.concat(
@@ -132,12 +137,16 @@ public record Advice(List<Step> steps) {
             String command = command(verb);
             return command == null
                     ? null
-                    : command
-                            + switch (kind) {
-                                case PENDING_ACKS -> " --yes";
-                                case TRANSACTION_BUFFER -> " --kind transaction_buffer --yes";
-                                case COORDINATOR -> " --kind transaction_coordinator --yes";
-                            };
+                    : command + (kind == LogKind.PENDING_ACKS ? "" : " --kind " + option(kind)) + YES;
+        }
+
+        /** The value of {@code --kind}. */
+        public static String option(LogKind kind) {
+            return switch (kind) {
+                case PENDING_ACKS -> "subscription";
+                case TRANSACTION_BUFFER -> "transaction_buffer";
+                case COORDINATOR -> "transaction_coordinator";
+            };
         }
     }
 
@@ -200,15 +209,17 @@ public record Advice(List<Step> steps) {
                 + " A lost ledger anywhere in the topic stops this recovery.");
     }
 
-    /** Follows the steps for one of several recoveries with the same problem. */
-    public static Step forTheOthers(boolean isRetrying) {
-        return isRetrying
-                ? Step.of("List all recoveries with their causes.", TOOL + "list")
-                : new Step(
-                        "Those steps are for the first example; diagnose again for the next. When the data of all is restored,"
-                                + " retry them at once.",
-                        List.of("All clients of their topics reconnect."),
-                        TOOL + "retry --all-stopped --all-brokers");
+    /** Follows the steps for several recoveries that go on by themselves. */
+    public static Step toListRecoveries() {
+        return Step.of("List all recoveries with their causes.", TOOL + "list");
+    }
+
+    /** Takes the place of the retry of one recovery, if several have stopped with its problem. */
+    public static Step toRetryAll(Step ofOne) {
+        return new Step(
+                ofOne.action(),
+                List.of("This retries all stopped recoveries, and the clients of their topics reconnect."),
+                TOOL + "retry --all-stopped --all-brokers");
     }
 
     /** For a finding about the Pulsar cluster that only the facts of a topic can decide. */

@@ -56,20 +56,25 @@ public final class BookieAdvice {
         /** The bookies are known, and none has shown that its disk is empty or faulty. */
         KNOWN,
         EMPTY,
-        FAULTY;
+        /** A bookie cannot read its copy, and another has one, gives no answer or is empty. */
+        FAULTY,
+        /** A bookie cannot read its copy, and all others have answered without one. They may have all other entries. */
+        UNREADABLE;
 
         public static Disks of(@Nullable CopyFacts copies) {
             if (copies == null || copies.wasDeleted()) {
                 return UNKNOWN;
             }
             if (copies.any(Reply.READ_ERROR)) {
-                return FAULTY;
+                return copies.any(Reply.INTACT, Reply.NONE, Reply.DISCONNECTED, Reply.NO_LEDGER, Reply.UNKNOWN)
+                        ? FAULTY
+                        : UNREADABLE;
             }
             return copies.any(Reply.NO_LEDGER) ? EMPTY : KNOWN;
         }
 
         boolean areBroken() {
-            return this == EMPTY || this == FAULTY;
+            return this == EMPTY || this == FAULTY || this == UNREADABLE;
         }
 
         /** A single lost entry on sound bookies needs only a skip. */
@@ -99,7 +104,7 @@ public final class BookieAdvice {
             case EMPTY ->
                 Step.of("A bookie may have an empty disk. Start any other bookie of this data that is down. "
                         + EMPTY_DISK);
-            case FAULTY ->
+            case FAULTY, UNREADABLE ->
                 Step.of(
                         "A running bookie cannot read its copy. Check its log and its disks, and bring back any other copy.");
         };

@@ -33,6 +33,13 @@ public final class FailureAdvice {
         }
     }
 
+    private static final String INSTEAD_OF_REPAIR =
+            "If the bookies have lost only single entries, or the repair refuses, skip the data for good.";
+
+    private static final Step SKIP_LATER = Step.of(
+            "If the bookies have lost only single entries, diagnose again for a skip. It is possible after ten attempts"
+                    + " by default, but never in the last ledger of a log.");
+
     private FailureAdvice() {}
 
     /** For a recovery that has failed, or would fail. */
@@ -49,8 +56,11 @@ public final class FailureAdvice {
                 log.command("retry")));
         if (known.disks().callForRepair(problem)) {
             steps.add(BookieAdvice.REPAIR);
+            if (known.disks() == Disks.UNREADABLE && known.isSkippable()) {
+                steps.add(Step.toSkip(INSTEAD_OF_REPAIR, log, false, known.cleanUp()));
+            }
         } else if (known.isSkippable()) {
-            steps.add(Step.toSkip("Otherwise skip the data for good.", log, false, known.cleanUp()));
+            steps.add(Step.toSkip("If no retry can help, skip the data for good.", log, false, known.cleanUp()));
         }
         return new Advice(steps);
     }
@@ -85,17 +95,27 @@ public final class FailureAdvice {
                                 log),
                         BookieAdvice.REPAIR);
             }
-            case UNAVAILABLE ->
-                List.of(
-                        BookieAdvice.toRestore(known.disks()),
-                        known.isSkippable() && known.disks() == Disks.UNKNOWN
-                                ? Step.toSkip(
-                                        "If its storage is gone for good, skip the unavailable entries.",
-                                        log,
-                                        true,
-                                        known.cleanUp())
-                                : BookieAdvice.REPAIR);
+            case UNAVAILABLE -> whileUnavailable(log, known);
             default -> List.of(Advice.forBlockedThread());
         };
+    }
+
+    private static List<Step> whileUnavailable(Log log, Known known) {
+        Step restore = BookieAdvice.toRestore(known.disks());
+        if (known.disks() == Disks.UNREADABLE) {
+            return List.of(
+                    restore,
+                    BookieAdvice.REPAIR,
+                    known.isSkippable() ? Step.toSkip(INSTEAD_OF_REPAIR, log, true, known.cleanUp()) : SKIP_LATER);
+        }
+        return List.of(
+                restore,
+                known.isSkippable() && known.disks() == Disks.UNKNOWN
+                        ? Step.toSkip(
+                                "If its storage is gone for good, skip the unavailable entries.",
+                                log,
+                                true,
+                                known.cleanUp())
+                        : BookieAdvice.REPAIR);
     }
 }
