@@ -104,7 +104,7 @@ class LinkCheckTest {
     @CsvSource(delimiter = '|', textBlock = """
             pulsar/broker/transaction/buffer/impl/TopicTransactionBufferState | checkIfInitializing | buffer
             pulsar/client/api/transaction/TransactionBufferClient | commitTxnOnSubscription       | coordinator
-            pulsar/client/admin/Transactions                      | getTransactionMetadataAsync   | pendingack
+            pulsar/client/admin/Transactions                      | getCoordinatorStatsByIdAsync  | pendingack
             bookkeeper/mledger/ManagedCursor                      | getLastIndividualDeletedRange | pendingack
             pulsar/broker/PulsarService                           | getLocalMetadataStore | buffer coordinator pendingack
             """)

@@ -5,6 +5,7 @@ import io.ackrecovery.admin.brokers.Checks;
 import io.ackrecovery.admin.brokers.GatherSettings;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.pulsar.compat.StockInternals;
+import io.ackrecovery.pulsar.logs.Namespaces;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -17,10 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.ServiceConfiguration;
-import org.apache.pulsar.broker.loadbalance.extensions.ExtensibleLoadManagerImpl;
 import org.apache.pulsar.broker.namespace.NamespaceEphemeralData;
-import org.apache.pulsar.broker.namespace.ServiceUnitUtils;
-import org.apache.pulsar.common.naming.NamespaceBundle;
 import org.apache.pulsar.common.naming.TopicName;
 
 /** Reaches the other brokers at the web addresses that they have registered. Thread-safe. */
@@ -81,29 +79,10 @@ public final class WebLink implements BrokerLink, AutoCloseable {
     @Override
     public CompletionStage<Optional<String>> owner(String topic) {
         return CompletableFuture.completedFuture(topic)
-                .thenCompose(name -> ownerOfTopic(TopicName.get(name)))
+                .thenCompose(name -> Namespaces.ownerOf(broker, TopicName.get(name)))
                 .thenCompose(owner -> owner.isEmpty()
                         ? CompletableFuture.completedStage(Optional.empty())
                         : idOf(owner.get()).thenApply(Optional::of));
-    }
-
-    /** A namespace without local policies was never looked up, and asking for its bundles would create them. */
-    private CompletableFuture<Optional<NamespaceEphemeralData>> ownerOfTopic(TopicName topic) {
-        return broker.getPulsarResources()
-                .getLocalPolicies()
-                .getLocalPoliciesAsync(topic.getNamespaceObject())
-                .thenCompose(policies -> policies.isEmpty()
-                        ? CompletableFuture.completedFuture(Optional.empty())
-                        : broker.getNamespaceService().getBundleAsync(topic).thenCompose(this::ownerOfBundle));
-    }
-
-    /** Bypasses Pulsar's ownership cache, which acquires a bundle that it lacks if the lock names this broker. */
-    private CompletableFuture<Optional<NamespaceEphemeralData>> ownerOfBundle(NamespaceBundle bundle) {
-        return ExtensibleLoadManagerImpl.isLoadManagerExtensionEnabled(broker)
-                ? broker.getNamespaceService().getOwnerAsync(bundle)
-                : broker.getCoordinationService()
-                        .getLockManager(NamespaceEphemeralData.class)
-                        .readLock(ServiceUnitUtils.path(bundle));
     }
 
     /** Pulsar records only the addresses of an owner, and with advertised listeners they do not contain its id. */

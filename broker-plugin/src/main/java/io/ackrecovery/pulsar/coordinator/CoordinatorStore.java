@@ -11,7 +11,6 @@ import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.log.internal.loss.UsedLedger;
 import io.ackrecovery.log.internal.writes.LogProperties;
 import io.ackrecovery.pulsar.compat.StockInternals;
-import io.ackrecovery.pulsar.guard.AdminQueries;
 import io.ackrecovery.pulsar.guard.GivenUpEnd;
 import io.ackrecovery.pulsar.guard.Guard;
 import io.ackrecovery.pulsar.guard.SkippedTopic;
@@ -135,14 +134,9 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
         givenUp = guards.contains(Guard.GIVEN_UP_END) && Guard.GIVEN_UP_END.hasProviders(broker.getConfiguration())
                 ? Optional.of(new GivenUpEnd(requestTimeout, Ticker.system()))
                 : Optional.empty();
-        store = new TransactionStore(
-                id, this, timeouts, ids, maxActive, commits, givenUp, new AdminQueries(this::findLeft));
+        store = new TransactionStore(id, this, timeouts, ids, maxActive, commits, givenUp);
         topics = new SkippedTopic(broker, store);
         guardsTopics = guards.contains(Guard.SKIPPED_TOPIC);
-    }
-
-    private CompletableFuture<Optional<String>> findLeft(TxnMeta transaction) {
-        return topics.findLeft(transaction);
     }
 
     TransactionNumbers numbers() {

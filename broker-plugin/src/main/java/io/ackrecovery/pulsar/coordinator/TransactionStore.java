@@ -1,6 +1,5 @@
 package io.ackrecovery.pulsar.coordinator;
 
-import io.ackrecovery.pulsar.guard.AdminQueries;
 import io.ackrecovery.pulsar.guard.GivenUpEnd;
 import io.ackrecovery.pulsar.logs.StoredDecisions;
 import io.ackrecovery.pulsar.logs.TransactionAges;
@@ -21,15 +20,14 @@ import org.apache.pulsar.transaction.coordinator.impl.MLTransactionSequenceIdGen
 import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
 
 /**
- * Pulsar's own store of a coordinator's transactions, whose answers pass through {@link GivenUpEnd} and {@link AdminQueries},
- * and which aborts none of the {@link StoredCommits}.
+ * Pulsar's own store of a coordinator's transactions, whose answers pass through {@link GivenUpEnd}, and which
+ * aborts none of the {@link StoredCommits}.
  */
 final class TransactionStore extends MLTransactionMetadataStore
         implements StoredDecisions.Listener, TransactionAges.Source {
 
     private final StoredCommits commits;
     private final Optional<GivenUpEnd> givenUp;
-    private final AdminQueries queries;
     private final TransactionAges ages = new TransactionAges(Ticker.system());
 
     TransactionStore(
@@ -39,12 +37,10 @@ final class TransactionStore extends MLTransactionMetadataStore
             MLTransactionSequenceIdGenerator ids,
             long maxActive,
             StoredCommits commits,
-            Optional<GivenUpEnd> givenUp,
-            AdminQueries queries) {
+            Optional<GivenUpEnd> givenUp) {
         super(id, log, timeouts, ids, maxActive);
         this.commits = commits;
         this.givenUp = givenUp;
-        this.queries = queries;
     }
 
     @Override
@@ -66,7 +62,7 @@ final class TransactionStore extends MLTransactionMetadataStore
 
     @Override
     public CompletableFuture<TxnMeta> getTxnMeta(TxnID transaction) {
-        CompletableFuture<TxnMeta> stored = queries.onRead(super.getTxnMeta(transaction));
+        CompletableFuture<TxnMeta> stored = super.getTxnMeta(transaction);
         return givenUp.map(guard -> guard.onRead(transaction, stored)).orElse(stored);
     }
 

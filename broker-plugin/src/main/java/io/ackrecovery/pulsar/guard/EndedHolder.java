@@ -59,7 +59,7 @@ final class EndedHolder extends AppendGuard {
         }
     }
 
-    /** Most conflicts end within moments, and each check occupies a web thread of the coordinator's broker. */
+    /** Most conflicts end within moments, and a check can be a request to another broker. */
     private boolean isCheckDue(TxnID holder) {
         boolean known = holder.equals(conflicting);
         if (known && ticker.nanos() - checkedAt < interval.toNanos()) {

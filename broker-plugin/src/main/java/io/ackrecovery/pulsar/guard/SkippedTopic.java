@@ -14,7 +14,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import org.apache.bookkeeper.mledger.ManagedLedgerException;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
 import org.apache.pulsar.broker.PulsarService;
@@ -87,24 +86,14 @@ public final class SkippedTopic {
      * delete it: see {@link Namespaces}. Fails if that is not known.
      */
     public CompletableFuture<Optional<String>> findAway(TxnMeta transaction) {
-        return findLeft(transaction, this::mayExist);
-    }
-
-    /** Like {@link #findAway}, but also a deleted topic, whose bundle can have other topics. */
-    public CompletableFuture<Optional<String>> findLeft(TxnMeta transaction) {
-        return findLeft(transaction, topic -> CompletableFuture.completedFuture(true));
-    }
-
-    private CompletableFuture<Optional<String>> findLeft(
-            TxnMeta transaction, Function<String, CompletableFuture<Boolean>> counts) {
         return Stages.forEach(
                         topicsOf(transaction).stream()
                                 .filter(TopicName::isValid)
                                 .toList(),
                         LOOKUPS_AT_ONCE,
                         topic -> Namespaces.hasLeft(broker, topic)
-                                .thenCompose(hasLeft ->
-                                        hasLeft ? counts.apply(topic) : CompletableFuture.completedFuture(false))
+                                .thenCompose(
+                                        hasLeft -> hasLeft ? mayExist(topic) : CompletableFuture.completedFuture(false))
                                 .thenApply(isAway -> Optional.of(topic).filter(any -> isAway)))
                 .thenApply(found -> found.stream().flatMap(Optional::stream).findFirst());
     }

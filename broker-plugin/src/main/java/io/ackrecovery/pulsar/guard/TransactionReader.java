@@ -27,16 +27,6 @@ enum TransactionReader {
                 .orElse(QUERY);
     }
 
-    /**
-     * Whether the admin API will go on to query the topics. Must be called within {@code getTxnMeta}. The name of the
-     * thread spares clients' requests the look at the stack.
-     */
-    static boolean isMetadataQuery() {
-        return Thread.currentThread().getName().startsWith("pulsar-web")
-                && caller().filter(caller -> caller.getMethodName().equals("internalGetTransactionMetadata"))
-                        .isPresent();
-    }
-
     private static Optional<StackFrame> caller() {
         return StackWalker.getInstance()
                 .walk(frames -> frames.dropWhile(frame -> !isRead(frame))

@@ -27,7 +27,7 @@ import org.apache.pulsar.common.api.proto.TxnAction;
  * that a cursor has.
  */
 public record UnrecordedEnds(PersistentSubscription subscription) {
-    /** Each query occupies a web thread of the coordinator's broker. */
+    /** Leaves most connections of the broker's admin client to Pulsar. */
     private static final int AT_ONCE = 2;
 
     private static final Backoff PAUSES = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(1));

@@ -1,7 +1,12 @@
 package io.ackrecovery.pulsar.logs;
 
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.broker.loadbalance.extensions.ExtensibleLoadManagerImpl;
+import org.apache.pulsar.broker.namespace.NamespaceEphemeralData;
+import org.apache.pulsar.broker.namespace.ServiceUnitUtils;
+import org.apache.pulsar.common.naming.NamespaceBundle;
 import org.apache.pulsar.common.naming.NamespaceName;
 import org.apache.pulsar.common.naming.TopicName;
 
@@ -29,6 +34,38 @@ public final class Namespaces {
                 .getPoliciesAsync(namespace)
                 .thenApply(policies -> policies.isPresent()
                         && !broker.getBrokerService().isCurrentClusterAllowed(namespace, policies.get()));
+    }
+
+    /** The owner of the topic's bundle. Unlike a lookup or a request to the admin API, this makes no broker acquire it. */
+    public static CompletableFuture<Optional<NamespaceEphemeralData>> ownerOf(PulsarService broker, TopicName topic) {
+        // A namespace without local policies was never looked up, and asking for its bundles would create them.
+        return broker.getPulsarResources()
+                .getLocalPolicies()
+                .getLocalPoliciesAsync(topic.getNamespaceObject())
+                .thenCompose(policies -> policies.isEmpty()
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : broker.getNamespaceService()
+                                .getBundleAsync(topic)
+                                .thenCompose(bundle -> ownerOf(broker, bundle)));
+    }
+
+    /** Bypasses Pulsar's ownership cache, which acquires a bundle that it lacks if the lock names this broker. */
+    private static CompletableFuture<Optional<NamespaceEphemeralData>> ownerOf(
+            PulsarService broker, NamespaceBundle bundle) {
+        return ExtensibleLoadManagerImpl.isLoadManagerExtensionEnabled(broker)
+                ? broker.getNamespaceService().getOwnerAsync(bundle)
+                : broker.getCoordinationService()
+                        .getLockManager(NamespaceEphemeralData.class)
+                        .readLock(ServiceUnitUtils.path(bundle));
+    }
+
+    /** Whether there is another Pulsar cluster, without which no namespace can leave. */
+    public static CompletableFuture<Boolean> canLeave(PulsarService broker) {
+        String own = broker.getConfiguration().getClusterName();
+        return broker.getPulsarResources()
+                .getClusterResources()
+                .listAsync()
+                .thenApply(names -> names.stream().anyMatch(name -> !name.equals(own)));
     }
 
     /** Pulsar 4.0 also has names of three parts. Unless the second is "global", it names the Pulsar cluster. */

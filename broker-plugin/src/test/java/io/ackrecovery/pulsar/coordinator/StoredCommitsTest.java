@@ -9,7 +9,6 @@ import static org.mockito.Mockito.when;
 
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
-import io.ackrecovery.pulsar.guard.AdminQueries;
 import io.ackrecovery.pulsar.logs.StoredDecisions;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.store.CoordinatorTransactions;
@@ -80,8 +79,7 @@ class StoredCommitsTest {
                 new MLTransactionSequenceIdGenerator(),
                 0,
                 commits,
-                Optional.empty(),
-                new AdminQueries(any -> completedFuture(Optional.empty())));
+                Optional.empty());
         TxnID id = TxnIds.toPulsar(RECORDED);
         try {
             store.onStored(id, Decision.COMMIT);

@@ -15,7 +15,6 @@ class GuardTest {
 
     private static final Path SOURCES = Path.of("src/main/java/io/ackrecovery/pulsar/guard");
     private static final List<String> NO_GUARDS = List.of(
-            "AdminQueries",
             "AppendGuard",
             "Appends",
             "BypassedGuards",

@@ -126,7 +126,6 @@ class SkippedTopicTest {
 
         answer(null, false);
         assertThat(guard.findAway(transaction)).isCompletedWithValue(Optional.empty());
-        assertThat(guard.findLeft(transaction)).isCompletedWithValue(Optional.of(TOPIC));
     }
 
     private void givePolicies(CompletableFuture<Optional<Policies>> policies, boolean isAllowed) {

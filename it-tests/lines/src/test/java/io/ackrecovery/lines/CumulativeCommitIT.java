@@ -3,11 +3,9 @@ package io.ackrecovery.lines;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Level;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.DirectSubscription;
 import io.ackrecovery.it.support.Interception;
-import io.ackrecovery.it.support.LogLines;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SharedCluster;
@@ -187,25 +185,26 @@ class CumulativeCommitIT {
         }
     }
 
-    /** Pulsar fails to describe a transaction if one of its topics is not loaded. That does not mean that it has ended. */
+    /** Also if one of its topics is not loaded. */
     @Test
     void anOpenTransactionKeepsItsAcknowledgement(BrokerCluster cluster) throws Exception {
         String topic = "persistent://public/default/open";
         String unloaded = "persistent://public/default/open-unloaded";
         try (RunningBroker ours = cluster.run(BrokerCluster.OURS, CumulativeCommitIT::checkConflictsOften);
-                Consumer<Integer> consumer = ours.client().subscribe(topic, SubscriptionType.Failover);
-                LogLines lines = new LogLines()) {
+                Consumer<Integer> consumer = ours.client().subscribe(topic, SubscriptionType.Failover)) {
             ours.client().produce(topic, 2);
             List<Message<Integer>> messages = TransactionClient.receive(consumer, 2);
+            Transaction ended = ours.client().begin();
+            TransactionClient.abort(ended);
             Transaction open = acknowledge(ours, consumer, messages.get(0));
             ours.client().produce(unloaded, open, 0, 1);
             ours.unload(unloaded);
 
-            Pause.until(() -> {
-                assertThat(acknowledgesInNewTransaction(ours, consumer, messages.get(1)))
-                        .isFalse();
-                return lines.at(Level.WARN).stream().anyMatch(line -> line.startsWith("Cannot check whether"));
-            });
+            Conflicts.repeatUntilChecked(
+                    ours,
+                    "open",
+                    ended.getTxnID(),
+                    () -> acknowledgesInNewTransaction(ours, consumer, messages.get(1)));
             TransactionClient.commit(open);
             ours.unload(topic);
             assertThat(ours.client().deliveredBeforeNext(consumer)).containsExactly(1);

@@ -249,6 +249,18 @@ class HangingIT {
     }
 
     @Test
+    void anOlderTransactionDoesNotHideAForgottenOneFromAnotherBroker() throws Exception {
+        Transaction older = cases.send(FAR + "older", HOUR);
+        TxnID forgotten = cases.sendAfterCommit(FAR + "behind-older");
+
+        shell.paste(command(farApi.awaitHanging(forgotten)) + " --yes");
+
+        assertThat(delivered(FAR + "behind-older")).containsExactly(0, 1, 2, 3);
+        awaitNone();
+        TransactionClient.commit(older);
+    }
+
+    @Test
     void laterReleasesLeaveOutADeletedNamespaceByThemselves() throws Exception {
         assumeTrue(Release.isAtLeast("5.0.2"));
         TxnID transaction = cases.sendAndDeleteNamespace(FAR + "survivor", "public/deleted", HOUR);

@@ -1,6 +1,8 @@
 package io.ackrecovery.lines;
 
 import static io.ackrecovery.it.support.DirectSubscription.await;
+import static io.ackrecovery.lines.MovableNamespace.ELSEWHERE;
+import static io.ackrecovery.lines.MovableNamespace.HERE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
@@ -18,11 +20,9 @@ import io.ackrecovery.it.support.TransactionClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.pulsar.broker.ServiceConfiguration;
-import org.apache.pulsar.broker.namespace.NamespaceService;
 import org.apache.pulsar.client.admin.PulsarAdmin;
 import org.apache.pulsar.client.admin.Transactions;
 import org.apache.pulsar.client.api.Consumer;
@@ -31,10 +31,7 @@ import org.apache.pulsar.client.api.SubscriptionType;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.TxnAction;
-import org.apache.pulsar.common.naming.NamespaceName;
 import org.apache.pulsar.common.naming.TopicName;
-import org.apache.pulsar.common.policies.data.ClusterData;
-import org.apache.pulsar.common.policies.data.TenantInfo;
 import org.apache.pulsar.transaction.coordinator.TransactionSubscription;
 import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
 import org.junit.jupiter.api.AutoClose;
@@ -50,8 +47,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 class UnservedTopicIT {
 
-    private static final String HERE = "it";
-    private static final String ELSEWHERE = "elsewhere";
     private static final String LOAD = "pulsar-admin topics stats ";
 
     @AutoClose
@@ -60,7 +55,7 @@ class UnservedTopicIT {
     @TempDir
     private Path folder;
 
-    private String namespace;
+    private MovableNamespace namespace;
     private String unserved;
     private String other;
 
@@ -85,7 +80,7 @@ class UnservedTopicIT {
                 assertThat(stepsOfDiagnosis(broker)).contains("Namespace missing local cluster", "set-clusters");
                 assertThat(shell.pasteRefused(LOAD + unserved)).contains("Namespace missing local cluster");
                 assertThat(ended).isNotDone();
-                shell.paste("pulsar-admin namespaces set-clusters --clusters " + HERE + " " + namespace);
+                shell.paste("pulsar-admin namespaces set-clusters --clusters " + HERE + " " + namespace.name());
                 await(ended);
                 assertThat(delivered(broker, unserved)).isEqualTo(commit ? List.of(0) : List.of());
             } else {
@@ -107,7 +102,7 @@ class UnservedTopicIT {
             takeOff(broker);
             awaitGuard(broker, transaction);
 
-            place(broker, HERE);
+            namespace.place(broker, HERE);
             broker.client().end(transaction, true);
 
             passLowWaterMark(broker);
@@ -127,7 +122,7 @@ class UnservedTopicIT {
             awaitGuard(broker, transaction);
 
             long entriesMeanwhile = broker.loaded(other).getNumberOfEntries();
-            place(broker, HERE);
+            namespace.place(broker, HERE);
             Pause.until(() -> hasEnded(broker, transaction));
             assertIsWhole(broker);
             assertThat(delivered(broker, other)).containsExactly(0);
@@ -148,6 +143,8 @@ class UnservedTopicIT {
             conf.setTopicLevelPoliciesEnabled(topicPolicies);
         })) {
             String name = "conflict-" + plugin + "-" + topicPolicies;
+            Transaction ended = broker.client().begin();
+            TransactionClient.abort(ended);
             TxnID transaction = sendToBoth(broker, name);
             DirectSubscription held = new DirectSubscription(broker, name + "-held", 2, 1);
             await(broker.broker()
@@ -161,20 +158,15 @@ class UnservedTopicIT {
             await(held.requestUpTo(transaction, 0));
             takeOff(broker);
 
-            try (LogLines lines = new LogLines()) {
-                Pause.until(() -> {
-                    assertThat(held.requestUpTo(held.begin(), 1)).failsWithin(Pause.TIMEOUT);
-                    return !plugin || isAcquired(broker) || count(lines, "Cannot check whether transaction") > 0;
-                });
-            }
             if (plugin) {
-                assertThat(broker.broker().getAdminClient().transactions().getTransactionMetadataAsync(transaction))
-                        .failsWithin(Pause.TIMEOUT);
+                Conflicts.repeatUntilChecked(broker, name, ended.getTxnID(), () -> Conflicts.acceptsSecond(held));
+            } else {
+                assertThat(held.requestUpTo(held.begin(), 1)).failsWithin(Pause.TIMEOUT);
             }
-            boolean wasAcquired = isAcquired(broker);
+            boolean wasAcquired = namespace.isAcquired(broker);
             if (Release.isAtLeast("5.0.2")) {
                 // Pulsar itself would wait.
-                place(broker, HERE);
+                namespace.place(broker, HERE);
             }
             Throwable refusal = catchThrowable(() -> await(end(broker, transaction, true)));
 
@@ -185,6 +177,36 @@ class UnservedTopicIT {
             assertThat(wasAcquired).isFalse();
             assertThat(delivered(broker, other)).containsExactly(0);
             assertThat(held.delivered()).containsExactly(1);
+        }
+    }
+
+    @Test
+    void theCheckAcquiresNoBundleOfAParticipant() throws Exception {
+        try (RunningBroker broker = runWithoutTopicPolicies(HangingResource::configure)) {
+            namespace = MovableNamespace.create(broker, "unowned");
+            // Past the broker, whose clients of system topics would look the namespace up again.
+            TopicName topic = TopicName.get(namespace.topic());
+            broker.broker()
+                    .getDefaultManagedLedgerFactory()
+                    .open(
+                            topic.getPersistenceNamingEncoding(),
+                            broker.broker()
+                                    .getBrokerService()
+                                    .getManagedLedgerConfig(topic)
+                                    .get())
+                    .close();
+            TxnID transaction = broker.client().begin().getTxnID();
+            await(broker.broker()
+                    .getTransactionMetadataStoreService()
+                    .addProducedPartitionToTxn(transaction, List.of(namespace.topic())));
+            Coordinators.of(broker.broker()).shortenPatience(0, Duration.ofHours(1));
+            giveUp(broker, transaction, true);
+
+            JsonNode found = new HangingResource(broker).awaitHanging(transaction);
+
+            assertThat(found.get("participants").toString()).contains("is not loaded");
+            assertThat(namespace.isAcquired(broker)).isFalse();
+            await(end(broker, transaction, true));
         }
     }
 
@@ -203,7 +225,7 @@ class UnservedTopicIT {
             assertThat(hasSchema(broker)).as("the schema exists").isTrue();
             assertThat(answer).contains(unserved, "has left this Pulsar cluster");
             assertThat(stepsOfDiagnosis(broker)).contains("Namespace missing local cluster", "set-clusters");
-            place(broker, HERE);
+            namespace.place(broker, HERE);
             hanging.send(transaction, "commit", other);
             assertThat(hasEnded(broker, transaction)).isTrue();
             assertIsWhole(broker);
@@ -228,12 +250,12 @@ class UnservedTopicIT {
             Coordinators.of(broker.broker()).shortenPatience(0, Duration.ofHours(1));
 
             try (LogLines lines = LogLines.withBroker()) {
-                place(broker, ELSEWHERE);
+                namespace.place(broker, ELSEWHERE);
                 Pause.until(() -> hasEnded(broker, transaction) || count(lines, "End transaction fail") > 0);
             }
 
             assertThat(hasEnded(broker, transaction)).isFalse();
-            place(broker, HERE);
+            namespace.place(broker, HERE);
             broker.setBundleActive(unserved, true);
             broker.client().end(transaction, true);
 
@@ -258,7 +280,7 @@ class UnservedTopicIT {
             awaitGuard(broker, transaction.getTxnID());
             assertThat(hasEnded(broker, transaction.getTxnID())).isFalse();
 
-            place(broker, HERE);
+            namespace.place(broker, HERE);
 
             Pause.until(() -> hasEnded(broker, transaction.getTxnID()));
             assertThat(delivered(broker, unserved)).isEqualTo(commit ? List.of(1) : List.of(0, 1));
@@ -292,7 +314,7 @@ class UnservedTopicIT {
             DiagnosisResource diagnoses = new DiagnosisResource(broker);
             hanging.awaitHanging(transaction);
             JsonNode found = hanging.look();
-            assertThat(isAcquired(broker)).isFalse();
+            assertThat(namespace.isAcquired(broker)).isFalse();
             assertThat(found.toString()).contains("has left this Pulsar cluster");
 
             awaitGuard(broker, transaction);
@@ -301,9 +323,9 @@ class UnservedTopicIT {
             assertThat(stepsOfDiagnosis(broker)).contains("Namespace missing local cluster", "set-clusters");
             OperatorShell shell = new OperatorShell(folder, broker.broker().getWebServiceAddress());
             assertThat(shell.pasteRefused(LOAD + unserved)).contains("Namespace missing local cluster");
-            assertThat(isAcquired(broker)).isFalse();
+            assertThat(namespace.isAcquired(broker)).isFalse();
 
-            shell.paste("pulsar-admin namespaces set-clusters --clusters " + HERE + " " + namespace);
+            shell.paste("pulsar-admin namespaces set-clusters --clusters " + HERE + " " + namespace.name());
             shell.paste(LOAD + unserved);
             List<String> commands = DiagnosisResource.commands(diagnoses.ofTopic(unserved, "transaction_ending"));
             assertThat(commands).singleElement().asString().contains("--commit");
@@ -371,20 +393,10 @@ class UnservedTopicIT {
     }
 
     private void createTopics(RunningBroker broker, String tenant) throws Exception {
-        namespace = tenant + "/shop";
-        unserved = "persistent://" + namespace + "/orders";
+        namespace = MovableNamespace.create(broker, tenant);
+        unserved = namespace.topic();
         other = "persistent://public/default/" + tenant;
         PulsarAdmin admin = broker.broker().getAdminClient();
-        if (!admin.clusters().getClusters().contains(ELSEWHERE)) {
-            admin.clusters().createCluster(ELSEWHERE, ClusterData.builder().build());
-        }
-        admin.tenants()
-                .createTenant(
-                        tenant,
-                        TenantInfo.builder()
-                                .allowedClusters(Set.of(HERE, ELSEWHERE))
-                                .build());
-        admin.namespaces().createNamespace(namespace, Set.of(HERE));
         for (String topic : List.of(unserved, other)) {
             admin.topics().createNonPartitionedTopic(topic);
             admin.topics().createSubscription(topic, TransactionClient.SUBSCRIPTION, MessageId.earliest);
@@ -432,33 +444,11 @@ class UnservedTopicIT {
         Pause.until(() -> queries.getTransactionInBufferStatsAsync(transaction, unserved)
                         .handle((stats, notLoaded) -> notLoaded != null)
                         .get()
-                && isAcquired(broker));
+                && namespace.isAcquired(broker));
     }
 
-    private boolean isAcquired(RunningBroker broker) throws Exception {
-        NamespaceService namespaces = broker.broker().getNamespaceService();
-        return namespaces
-                .getOwnerAsync(namespaces.getBundle(TopicName.get(unserved)))
-                .get()
-                .isPresent();
-    }
-
-    private void place(RunningBroker broker, String pulsarCluster) throws Exception {
-        broker.broker()
-                .getPulsarResources()
-                .getNamespaceResources()
-                .setPolicies(NamespaceName.get(namespace), policies -> {
-                    policies.replication_clusters = Set.of(pulsarCluster);
-                    return policies;
-                });
-    }
-
-    /** The topic is unloaded first, because Pulsar would delete it otherwise. */
     private void takeOff(RunningBroker broker) throws Exception {
-        broker.unload(unserved);
-        place(broker, ELSEWHERE);
-        NamespaceService namespaces = broker.broker().getNamespaceService();
-        await(namespaces.unloadNamespaceBundle(namespaces.getBundle(TopicName.get(unserved))));
+        namespace.takeOff(broker);
         assertThat(exists(broker)).isTrue();
     }
 

@@ -149,7 +149,7 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
                 new Participants(broker, calls, unloaded),
                 StoredDecisions.of(broker),
                 doubts,
-                coordinators::find,
+                coordinators::findAgain,
                 settings.maxSearchEntries());
         searches = new FullSearches(unloaded, clocks);
         check = new BrokerCheck(

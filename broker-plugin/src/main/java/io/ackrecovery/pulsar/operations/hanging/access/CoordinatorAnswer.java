@@ -57,12 +57,11 @@ public sealed interface CoordinatorAnswer {
         }
     }
 
-    /**
-     * A coordinator in another broker has the transaction.
-     *
-     * @param timesOutAt milliseconds since 1970
-     */
-    record Elsewhere(long timesOutAt, int participants, Status status) implements CoordinatorAnswer {}
+    /** A coordinator in another broker has the transaction. */
+    record Elsewhere(Status status) implements CoordinatorAnswer {}
+
+    /** A coordinator in another broker is ready, and neither its statistics nor its list exclude the transaction. */
+    record NotExcluded() implements CoordinatorAnswer {}
 
     /** The coordinator is ready and does not have the transaction, or does not exist. */
     record Forgotten(Fact how, TransactionCounter counter) implements CoordinatorAnswer {

@@ -4,13 +4,13 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.brokers.WebLink;
 import io.ackrecovery.pulsar.compat.Provider;
+import io.ackrecovery.pulsar.logs.Namespaces;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.namespace.NamespaceEphemeralData;
-import org.apache.pulsar.broker.namespace.NamespaceService;
 import org.apache.pulsar.client.api.PulsarClientException;
 import org.apache.pulsar.client.impl.ClientCnx;
 import org.apache.pulsar.client.impl.PulsarClientImpl;
@@ -74,8 +74,7 @@ public final class CoordinatorLoader implements AutoCloseable {
     }
 
     private CompletableFuture<Optional<NamespaceEphemeralData>> findOwner(TopicName assignment) {
-        NamespaceService namespaces = broker.getNamespaceService();
-        return calls.make(() -> namespaces.getBundleAsync(assignment).thenCompose(namespaces::getOwnerAsync));
+        return calls.make(() -> Namespaces.ownerOf(broker, assignment));
     }
 
     private boolean isThisBroker(NamespaceEphemeralData owner) {

@@ -3,15 +3,19 @@ package io.ackrecovery.pulsar.operations.hanging.access;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.operations.hanging.Fact;
 import io.ackrecovery.pulsar.guard.CoordinatorQueries;
+import io.ackrecovery.pulsar.logs.CoordinatorStats;
+import io.ackrecovery.pulsar.logs.Namespaces;
 import io.ackrecovery.pulsar.logs.TransactionAges;
 import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.store.record.CoordinatorRecord.Status;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pulsar.broker.PulsarService;
@@ -20,12 +24,11 @@ import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.naming.SystemTopicNames;
 import org.apache.pulsar.common.policies.data.TransactionCoordinatorStats;
 import org.apache.pulsar.transaction.coordinator.TxnMeta;
+import org.apache.pulsar.transaction.coordinator.exceptions.CoordinatorException.TransactionNotFoundException;
 import org.apache.pulsar.transaction.coordinator.impl.MLTransactionMetadataStore;
 
 /** Reads the coordinators of this broker, and asks and loads all with the broker's own credentials. */
 public record Coordinators(PulsarService broker, PulsarCalls calls, CoordinatorLoader loader) {
-
-    private static final String READY = "Ready";
 
     /**
      * The transactions of a coordinator in this broker at one moment.
@@ -69,7 +72,7 @@ public record Coordinators(PulsarService broker, PulsarCalls calls, CoordinatorL
                 store.getSlowTransactions(Long.MIN_VALUE).forEach(each -> unfinished.put(each.id(), each));
                 // Afterwards, because a store that is closed has no transactions.
                 TransactionCoordinatorStats stats = store.getCoordinatorStats();
-                if (READY.equals(stats.state)) {
+                if (CoordinatorStats.isReady(stats)) {
                     Optional<TransactionAges> ages =
                             store instanceof TransactionAges.Source ours ? Optional.of(ours.ages()) : Optional.empty();
                     ready.put(id.getId(), new Local(unfinished, stats, ages));
@@ -79,8 +82,9 @@ public record Coordinators(PulsarService broker, PulsarCalls calls, CoordinatorL
         return ready;
     }
 
-    private static CoordinatorAnswer absent(TxnID transaction, TransactionCoordinatorStats stats) {
-        if (!READY.equals(stats.state)) {
+    /** The answer about a transaction that the coordinator does not have. */
+    public static CoordinatorAnswer absent(TxnID transaction, TransactionCoordinatorStats stats) {
+        if (!CoordinatorStats.isReady(stats)) {
             return new CoordinatorAnswer.NotKnown("the coordinator is not ready");
         }
         TransactionCounter counter = new TransactionCounter(stats.leastSigBits);
@@ -103,35 +107,91 @@ public record Coordinators(PulsarService broker, PulsarCalls calls, CoordinatorL
         return loader.isOwnedElsewhere(id);
     }
 
-    /** Empty if the coordinator is not loaded. */
+    /** Empty if the coordinator is not loaded. Gives its bundle an owner, as a load needs. */
     public CompletableFuture<Optional<TransactionCoordinatorStats>> stats(long id) {
-        return calls.make(
-                        () -> broker.getAdminClient().transactions().getCoordinatorStatsByIdAsync(Math.toIntExact(id)))
-                .thenApply(Optional::of)
-                .exceptionallyCompose(failure -> Causes.unwrap(failure) instanceof NotFoundException
-                        ? CompletableFuture.completedFuture(Optional.empty())
-                        : CompletableFuture.failedFuture(failure));
+        return calls.make(() -> new CoordinatorQueries(broker).stats(id));
     }
 
-    /** Never fails. Expensive, see {@link CoordinatorQueries#ask}. */
+    /** Like {@link #stats}, but assigns no bundle. */
+    public CompletableFuture<Optional<TransactionCoordinatorStats>> statsIfOwned(long id) {
+        return calls.make(() -> new CoordinatorQueries(broker).statsIfOwned(id));
+    }
+
+    /** The transactions that have not ended, by number. Reads the coordinator's log from the bookies, and asks no broker. */
+    public CompletableFuture<Map<Long, Status>> inLog(long id) {
+        return new UnloadedLogs(broker, calls).unfinished(id);
+    }
+
+    /**
+     * Never fails. If the coordinator has the transaction, it queries each participant, so that brokers acquire their
+     * bundles, also in a namespace that has left: see {@link Namespaces}.
+     */
     public CompletableFuture<CoordinatorAnswer> ask(TxnID transaction) {
-        return calls.make(() -> new CoordinatorQueries(broker)
-                        .ask(
-                                transaction,
-                                found -> new CoordinatorAnswer.Elsewhere(
-                                        found.openTimestamp + found.timeoutAt,
-                                        found.producedPartitions.size() + found.ackedPartitions.size(),
-                                        Status.valueOf(found.status)),
-                                stats -> absent(transaction, stats)))
-                .exceptionally(failure -> new CoordinatorAnswer.NotKnown(Causes.text(failure)));
+        return calls.make(() -> broker.getAdminClient().transactions().getTransactionMetadataAsync(transaction))
+                .<CoordinatorAnswer>thenApply(found -> new CoordinatorAnswer.Elsewhere(Status.valueOf(found.status)))
+                .exceptionallyCompose(failure -> isNotFound(transaction, failure)
+                        // These statistics are newer than the answer.
+                        ? statsIfOwned(transaction.getMostSigBits())
+                                .thenApply(stats -> stats.map(now -> absent(transaction, now))
+                                        .orElseGet(Coordinators::notLoaded))
+                        : CompletableFuture.failedFuture(failure))
+                .exceptionally(Coordinators::notKnown);
+    }
+
+    /**
+     * A coordinator or topic that is not loaded has the same status code, so only the reason shows that the transaction
+     * itself is missing.
+     */
+    private static boolean isNotFound(TxnID transaction, Throwable failure) {
+        return Causes.unwrap(failure) instanceof NotFoundException missing
+                && Objects.equals(new TransactionNotFoundException(transaction).getMessage(), missing.getHttpError());
+    }
+
+    public static CoordinatorAnswer notKnown(Throwable failure) {
+        return new CoordinatorAnswer.NotKnown(Causes.text(failure));
     }
 
     public static CoordinatorAnswer notLoaded() {
         return new CoordinatorAnswer.NotKnown("the coordinator is not loaded");
     }
 
-    /** Like {@link #ask}, for a coordinator that may be in this broker, not loaded, or not exist. Loads nothing. */
+    /**
+     * For an operator's command. The coordinator may be in this broker, not be loaded, or not exist. If a namespace can
+     * have left, this asks only about a transaction that the coordinator's log does not have. Never fails.
+     */
     public CompletableFuture<CoordinatorAnswer> find(TxnID transaction) {
+        return find(
+                transaction,
+                stats -> CoordinatorStats.excludes(stats, transaction.getLeastSigBits())
+                        ? ask(transaction)
+                        : calls.make(() -> Namespaces.canLeave(broker))
+                                .thenCompose(canLeave ->
+                                        canLeave ? findInLog(transaction, () -> ask(transaction)) : ask(transaction)));
+    }
+
+    /** Like {@link #find}, but never {@linkplain #ask asks}. Only for a transaction that was found absent before. */
+    public CompletableFuture<CoordinatorAnswer> findAgain(TxnID transaction) {
+        return find(transaction, stats -> {
+            CompletableFuture<CoordinatorAnswer> absent = CompletableFuture.completedFuture(absent(transaction, stats));
+            return CoordinatorStats.excludes(stats, transaction.getLeastSigBits())
+                    ? absent
+                    : findInLog(transaction, () -> absent);
+        });
+    }
+
+    private CompletableFuture<CoordinatorAnswer> findInLog(
+            TxnID transaction, Supplier<CompletableFuture<CoordinatorAnswer>> ifAbsent) {
+        return inLog(transaction.getMostSigBits()).thenCompose(unfinished -> {
+            Status status = unfinished.get(transaction.getLeastSigBits());
+            return status == null
+                    ? ifAbsent.get()
+                    : CompletableFuture.completedFuture(new CoordinatorAnswer.Elsewhere(status));
+        });
+    }
+
+    private CompletableFuture<CoordinatorAnswer> find(
+            TxnID transaction,
+            Function<TransactionCoordinatorStats, CompletableFuture<CoordinatorAnswer>> ifElsewhere) {
         long id = transaction.getMostSigBits();
         Local coordinator = local().get(id);
         if (coordinator != null) {
@@ -139,13 +199,13 @@ public record Coordinators(PulsarService broker, PulsarCalls calls, CoordinatorL
         }
         return exists(id)
                 .thenCompose(exists -> exists
-                        ? stats(id)
+                        ? statsIfOwned(id)
                                 .thenCompose(stats -> stats.isPresent()
-                                        ? ask(transaction)
+                                        ? ifElsewhere.apply(stats.get())
                                         : CompletableFuture.completedFuture(notLoaded()))
                         : CompletableFuture.<CoordinatorAnswer>completedFuture(
                                 CoordinatorAnswer.Forgotten.NO_COORDINATOR))
-                .exceptionally(failure -> new CoordinatorAnswer.NotKnown(Causes.text(failure)));
+                .exceptionally(Coordinators::notKnown);
     }
 
     /** For the periodic check. The coordinator must exist. */

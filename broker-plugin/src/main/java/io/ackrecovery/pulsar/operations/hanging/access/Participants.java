@@ -34,9 +34,10 @@ public record Participants(PulsarService broker, PulsarCalls calls, UnloadedLogs
     public static final int MAX_ASKED = 64;
 
     private static final String NOT_ASKED = "was not asked";
+    private static final String NOT_LOADED = "is not loaded";
     private static final String READY = "Ready";
 
-    /** Says why each participant may keep the transaction from ending. Loads no topic. */
+    /** Says why each participant may keep the transaction from ending. Loads no topic, and assigns no bundle. */
     public CompletableFuture<List<Participant>> of(TxnMeta transaction) {
         return of(transaction, MAX_ASKED);
     }
@@ -128,12 +129,16 @@ public record Participants(PulsarService broker, PulsarCalls calls, UnloadedLogs
                 .exceptionally(unknown -> listed);
     }
 
+    /** A query would give an owner to a bundle that has none. */
     private CompletableFuture<Participant> ask(TxnID transaction, String topic, @Nullable String subscription) {
         Function<String, Participant> inState = state -> new Participant(topic, subscription, state, false);
-        return calls.make(() -> query(transaction, topic, subscription, inState))
+        return calls.make(() -> Namespaces.ownerOf(broker, TopicName.get(topic)))
+                .thenCompose(owner -> owner.isPresent()
+                        ? calls.make(() -> query(transaction, topic, subscription, inState))
+                        : CompletableFuture.completedFuture(inState.apply(NOT_LOADED)))
                 .exceptionally(failure -> inState.apply(
                         Causes.unwrap(failure) instanceof NotFoundException
-                                ? "is not loaded"
+                                ? NOT_LOADED
                                 : "does not answer: " + Causes.text(failure)));
     }
 

@@ -20,6 +20,7 @@ import io.ackrecovery.operations.survey.StoredLogs;
 import io.ackrecovery.store.CoordinatorTransactions;
 import io.ackrecovery.store.CoordinatorTransactions.Unfinished;
 import io.ackrecovery.store.record.CoordinatorRecord;
+import io.ackrecovery.store.record.CoordinatorRecord.Status;
 import io.ackrecovery.store.record.CoordinatorRecordReader;
 import io.ackrecovery.store.record.MalformedRecord;
 import io.ackrecovery.store.record.TxnId;
@@ -27,6 +28,7 @@ import io.ackrecovery.supervisor.policy.Causes;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +36,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.ManagedLedgerFactory;
@@ -156,6 +159,14 @@ public record UnloadedLogs(PulsarService broker, PulsarCalls calls) {
                 .exceptionally(unreadable -> false);
     }
 
+    /** The transactions of a coordinator that have not ended, by number. Fails if the log cannot be read to its end. */
+    CompletableFuture<Map<Long, Status>> unfinished(long coordinator) {
+        return openBeforeLastSkip(coordinator, Optional.of(LogPosition.EARLIEST))
+                .thenApply(open -> open.requireComplete().unfinished().stream()
+                        .collect(Collectors.toMap(
+                                each -> each.records().get(0).txnId().leastBits(), Unfinished::status)));
+    }
+
     /** Reads the coordinator's log only if that has a skip. False at a new loss, at which a load would stop. */
     CompletableFuture<Boolean> hasDoubts(long coordinator) {
         return openBeforeLastSkip(coordinator, Optional.empty())
@@ -193,12 +204,8 @@ public record UnloadedLogs(PulsarService broker, PulsarCalls calls) {
 
     /** The transactions that a load of this coordinator would put in doubt. Fails if the log cannot be read to its end. */
     public CompletableFuture<List<Unfinished>> inDoubt(long coordinator) {
-        return openBeforeLastSkip(coordinator, Optional.empty()).thenApply(open -> {
-            if (!open.isComplete()) {
-                throw new IllegalStateException("its log has a loss that is not skipped");
-            }
-            return open.inDoubt();
-        });
+        return openBeforeLastSkip(coordinator, Optional.empty())
+                .thenApply(open -> open.requireComplete().inDoubt());
     }
 
     /** @param withoutSkip the position for a log that has no skip; if empty, such a log is not read */
@@ -240,13 +247,25 @@ public record UnloadedLogs(PulsarService broker, PulsarCalls calls) {
     /**
      * The open transactions of a coordinator.
      *
-     * @param inDoubt those that have begun before a given position
+     * @param unfinished also those that are committing or aborting
      * @param isComplete false if the log has a loss that is not skipped
      */
-    private record Open(List<TxnId> all, List<Unfinished> inDoubt, boolean isComplete) {
+    private record Open(List<TxnId> all, List<Unfinished> unfinished, boolean isComplete) {
+
+        Open requireComplete() {
+            if (!isComplete) {
+                throw new IllegalStateException("its log has a loss that is not skipped");
+            }
+            return this;
+        }
+
+        /** Those that have begun before a given position. */
+        List<Unfinished> inDoubt() {
+            return unfinished.stream().filter(Unfinished::inDoubt).toList();
+        }
 
         List<TxnId> earlier() {
-            return inDoubt.stream()
+            return inDoubt().stream()
                     .map(transaction -> transaction.records().get(0).txnId())
                     .toList();
         }
@@ -263,12 +282,8 @@ public record UnloadedLogs(PulsarService broker, PulsarCalls calls) {
                         replay.apply(more ? List.of(records(reader, entry)) : List.of());
                         return more;
                     })
-                    .thenApply(isComplete -> new Open(replay.open(), inDoubt(replay), isComplete));
+                    .thenApply(isComplete -> new Open(replay.open(), replay.finish(), isComplete));
         });
-    }
-
-    private static List<Unfinished> inDoubt(CoordinatorTransactions replay) {
-        return replay.finish().stream().filter(Unfinished::inDoubt).toList();
     }
 
     private static List<CoordinatorRecord> records(CoordinatorRecordReader reader, LogEntry entry) {

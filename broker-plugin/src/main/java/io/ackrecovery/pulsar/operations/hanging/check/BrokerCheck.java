@@ -109,7 +109,7 @@ public final class BrokerCheck {
                 .thenApply(searched -> report(
                         open,
                         now,
-                        tracked -> tracked.wasSeenBy(begun) && (tracked.isSlow() || isUnanswered(tracked, begun))));
+                        tracked -> tracked.wasSeenBy(begun) && (tracked.isSlow() || tracked.needsAnswerSince(begun))));
     }
 
     boolean isTracking() {
@@ -119,13 +119,8 @@ public final class BrokerCheck {
     /** Whether another pass of the look would find out more. */
     boolean hasMoreToLookAt(long begun) {
         return seenBy(begun)
-                .anyMatch(tracked -> isUnanswered(tracked, begun)
+                .anyMatch(tracked -> tracked.needsAnswerSince(begun)
                         || (tracked.isHanging() && tracked.searchAt() == TrackedTransaction.AT_ONCE));
-    }
-
-    private static boolean isUnanswered(TrackedTransaction tracked, long begun) {
-        return tracked.needsAnswerSince(begun)
-                && (!tracked.isListed() || tracked.is(CoordinatorAnswer.Forgotten.class));
     }
 
     private Stream<TrackedTransaction> seenBy(long time) {

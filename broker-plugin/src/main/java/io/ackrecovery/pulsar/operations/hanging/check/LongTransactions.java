@@ -15,9 +15,9 @@ import org.apache.pulsar.common.policies.data.TransactionCoordinatorStats;
 import org.apache.pulsar.metadata.api.MetadataStore;
 
 /**
- * Lists the long transactions of each coordinator in the metadata store. Pulsar has no cheap query for them, and other
- * brokers would have to ask about each before they reach one that hangs. A list only saves queries, so an
- * outdated one can delay a finding, but causes no wrong one.
+ * Lists the long transactions of each coordinator in the metadata store. Pulsar has no query for them that leaves their
+ * topics alone. A list only shows which transactions are worth a read of the coordinator's log, so an outdated one can
+ * delay a finding, but causes no wrong one.
  */
 public final class LongTransactions {
 

@@ -1,14 +1,15 @@
 package io.ackrecovery.pulsar.operations.hanging.check;
 
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.pulsar.logs.CoordinatorStats;
 import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorAnswer;
 import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
 import io.ackrecovery.pulsar.operations.hanging.access.PulsarCalls;
 import io.ackrecovery.pulsar.runtime.Clocks;
 import io.ackrecovery.pulsar.runtime.HangingSettings;
+import io.ackrecovery.store.record.CoordinatorRecord.Status;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -18,8 +19,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.policies.data.TransactionCoordinatorStats;
@@ -27,18 +26,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the coordinators that this broker does not have about old transactions, and loads those that no broker has.
- * The periodic check sends one query at a time. Not thread-safe.
+ * Finds out what the coordinators that this broker does not have know about old transactions, and loads those that no
+ * broker has. Not thread-safe.
  *
- * <p>The periodic check does not ask about the {@link LongTransactions}. Their coordinator would query each of their
- * topics, and so make a broker acquire a namespace that has left this Pulsar cluster.
+ * <p>No request reaches a participant. The statistics exclude a transaction once all older ones have ended. Before that,
+ * the coordinator's log shows it. The periodic check reads that only for a transaction that is missing from the {@link
+ * LongTransactions}, and never {@linkplain Coordinators#ask asks}. An operator's look also reads the log of a coordinator
+ * without a list, and asks about the transactions that the log does not have.
  */
 final class RemoteQueries {
 
     private static final Logger LOG = LoggerFactory.getLogger(RemoteQueries.class);
-
-    /** This many queries that a coordinator answers without asking its participants count as one query. */
-    private static final int CHEAP_PER_QUERY = 20;
 
     /** For an operator's look. Leaves most connections of the broker's admin client to Pulsar. */
     private static final int LOOK_AT_ONCE = 4;
@@ -46,7 +44,6 @@ final class RemoteQueries {
     private final Coordinators coordinators;
     private final LongTransactions lists;
     private final Clocks clocks;
-    private final int maxQueries;
     private final long timeoutMillis;
 
     /** By coordinator: the successive checks that found it not loaded. */
@@ -59,7 +56,6 @@ final class RemoteQueries {
         this.lists = lists;
         this.coordinators = coordinators;
         this.clocks = clocks;
-        maxQueries = settings.maxQueries();
         timeoutMillis = settings.timeout().toMillis();
     }
 
@@ -75,45 +71,67 @@ final class RemoteQueries {
             notLoaded.keySet().retainAll(byCoordinator.keySet());
             loadFailures.keySet().retainAll(notLoaded.keySet());
         }
-        List<TrackedTransaction> likelyForgotten = new ArrayList<>();
-        List<TrackedTransaction> due = new ArrayList<>();
-        BiConsumer<TrackedTransaction, Boolean> enqueue = (tracked, isLikely) -> {
-            if (isLikely || tracked.is(CoordinatorAnswer.Forgotten.class) || (!isPeriodic && !tracked.isListed())) {
-                likelyForgotten.add(tracked);
-            } else if (!isPeriodic || (!tracked.isListed() && tracked.askAt() <= now)) {
-                due.add(tracked);
-            }
-        };
+        List<TrackedTransaction> unconfirmed = new ArrayList<>();
+        Round round = new Round(now, isPeriodic, unconfirmed);
         return Stages.forEach(
                         List.copyOf(byCoordinator.entrySet()),
                         PulsarCalls.AT_ONCE,
                         each -> stats(each.getKey(), each.getValue(), now, isPeriodic)
                                 .thenCompose(loaded -> loaded.isPresent()
-                                        ? sort(each.getKey(), loaded.get(), each.getValue(), enqueue)
+                                        ? examine(each.getKey(), loaded.get(), each.getValue(), round)
                                         : CompletableFuture.<Void>completedFuture(null)))
-                .thenCompose(sorted ->
-                        askFirst(likelyForgotten, maxQueries * CHEAP_PER_QUERY, isPeriodic ? 1 : LOOK_AT_ONCE, now))
-                .thenCompose(asked -> askFirst(due, maxQueries, 1, now));
+                .thenCompose(examined -> confirm(unconfirmed, now));
     }
 
-    /** Passes on each transaction, and whether its coordinator has probably forgotten it. */
-    private CompletableFuture<Void> sort(
-            long id,
-            TransactionCoordinatorStats stats,
-            List<TrackedTransaction> transactions,
-            BiConsumer<TrackedTransaction, Boolean> enqueue) {
-        return lists.of(id, stats)
-                .thenAccept(list -> transactions.forEach(tracked -> {
-                    boolean isOutside = isOutside(stats, tracked.id);
-                    tracked.onList(!isOutside && list.isPresent() && list.get().contains(tracked.id.getLeastSigBits()));
-                    enqueue.accept(tracked, isOutside || (list.isPresent() && !tracked.isListed()));
-                }));
+    /** @param unconfirmed collects the transactions of a look that only their coordinator's log does not have */
+    private record Round(long now, boolean isPeriodic, List<TrackedTransaction> unconfirmed) {}
+
+    /** One reading of the statistics is enough here, because a transaction hangs only after two such answers. */
+    private CompletableFuture<Void> examine(
+            long id, TransactionCoordinatorStats stats, List<TrackedTransaction> transactions, Round round) {
+        return lists.of(id, stats).thenCompose(list -> {
+            List<TrackedTransaction> suspects = new ArrayList<>();
+            for (TrackedTransaction tracked : transactions) {
+                long number = tracked.id.getLeastSigBits();
+                if (!CoordinatorStats.isReady(stats) || CoordinatorStats.excludes(stats, number)) {
+                    tracked.onAnswer(Coordinators.absent(tracked.id, stats), round.now());
+                } else if (CoordinatorStats.isOldest(stats, number)
+                        || list.map(listed -> listed.contains(number)).orElse(round.isPeriodic())) {
+                    tracked.onAnswer(new CoordinatorAnswer.NotExcluded(), round.now());
+                } else {
+                    suspects.add(tracked);
+                }
+            }
+            return suspects.stream().anyMatch(tracked -> !round.isPeriodic() || tracked.askAt() <= round.now())
+                    ? readLog(id, stats, suspects, round)
+                    : CompletableFuture.completedFuture(null);
+        });
     }
 
-    /** A coordinator without transactions has the low-water mark 0. */
-    private static boolean isOutside(TransactionCoordinatorStats stats, TxnID transaction) {
-        long number = transaction.getLeastSigBits();
-        return stats.ongoingTxnSize == 0 || number <= stats.lowWaterMark || number > stats.leastSigBits;
+    private CompletableFuture<Void> readLog(
+            long id, TransactionCoordinatorStats stats, List<TrackedTransaction> suspects, Round round) {
+        return coordinators.inLog(id).handle((unfinished, failure) -> {
+            for (TrackedTransaction tracked : suspects) {
+                Status status = failure == null ? unfinished.get(tracked.id.getLeastSigBits()) : null;
+                if (failure != null || status != null) {
+                    tracked.onAnswer(
+                            status != null ? new CoordinatorAnswer.Elsewhere(status) : unreadable(failure),
+                            round.now());
+                    tracked.postponeQuery(round.now());
+                } else if (round.isPeriodic()) {
+                    tracked.onAnswer(Coordinators.absent(tracked.id, stats), round.now());
+                } else {
+                    // After a repair, a coordinator can have a transaction without a record. It has no participants.
+                    round.unconfirmed().add(tracked);
+                }
+            }
+            return null;
+        });
+    }
+
+    private static CoordinatorAnswer unreadable(Throwable failure) {
+        return new CoordinatorAnswer.NotKnown(
+                "the coordinator has an older transaction, and its log cannot be read: " + Causes.text(failure));
     }
 
     /** Empty if the coordinator cannot be asked, which is then the answer for all its transactions. */
@@ -122,7 +140,7 @@ final class RemoteQueries {
         return coordinators
                 .exists(id)
                 .thenCompose(exists -> exists
-                        ? coordinators.stats(id).thenApply(stats -> {
+                        ? (mayLoad ? coordinators.stats(id) : coordinators.statsIfOwned(id)).thenApply(stats -> {
                             if (stats.isPresent()) {
                                 notLoaded.remove(id);
                                 return stats;
@@ -134,16 +152,12 @@ final class RemoteQueries {
                         })
                         : CompletableFuture.completedFuture(
                                 answer(transactions, CoordinatorAnswer.Forgotten.NO_COORDINATOR, now)))
-                .exceptionally(
-                        failure -> answer(transactions, new CoordinatorAnswer.NotKnown(Causes.text(failure)), now));
+                .exceptionally(failure -> answer(transactions, Coordinators.notKnown(failure), now));
     }
 
     private static Optional<TransactionCoordinatorStats> answer(
             List<TrackedTransaction> transactions, CoordinatorAnswer answer, long now) {
-        for (TrackedTransaction tracked : transactions) {
-            tracked.onList(false);
-            tracked.onAnswer(answer, now);
-        }
+        transactions.forEach(tracked -> tracked.onAnswer(answer, now));
         return Optional.empty();
     }
 
@@ -167,35 +181,20 @@ final class RemoteQueries {
         }
     }
 
-    /** Asks about the transactions that have waited longest, for about one timeout at most. */
-    private CompletableFuture<List<Void>> askFirst(
-            List<TrackedTransaction> transactions, int max, int atOnce, long now) {
-        List<TrackedTransaction> first = transactions.stream()
-                .sorted(Comparator.comparingLong(TrackedTransaction::askAt)
-                        .thenComparingLong(each -> each.id.getLeastSigBits()))
-                .limit(max)
-                .toList();
+    /** Asks for about one timeout at most. The others stay pending. */
+    private CompletableFuture<List<Void>> confirm(List<TrackedTransaction> transactions, long now) {
         long begun = clocks.monotonic();
         // Otherwise a broker that has stopped answering would cost a timeout for each.
         Set<Long> failing = new HashSet<>();
-        // A coordinator sends a request to each participant before it answers.
-        AtomicInteger requestsLeft = new AtomicInteger(maxQueries * CHEAP_PER_QUERY);
         return Stages.forEach(
-                first,
-                atOnce,
-                tracked -> requestsLeft.get() <= 0
-                                || clocks.monotonic() - begun > timeoutMillis
-                                || failing.contains(tracked.id.getMostSigBits())
+                transactions,
+                LOOK_AT_ONCE,
+                tracked -> clocks.monotonic() - begun > timeoutMillis || failing.contains(tracked.id.getMostSigBits())
                         ? CompletableFuture.<Void>completedFuture(null)
                         : coordinators.ask(tracked.id).thenAccept(answer -> {
                             tracked.onAnswer(answer, now);
-                            if (!(answer instanceof CoordinatorAnswer.Forgotten)) {
-                                tracked.postponeQuery(answer, now);
-                            }
                             if (answer instanceof CoordinatorAnswer.NotKnown) {
                                 failing.add(tracked.id.getMostSigBits());
-                            } else if (answer instanceof CoordinatorAnswer.Elsewhere running) {
-                                requestsLeft.addAndGet(-running.participants());
                             }
                         }));
     }

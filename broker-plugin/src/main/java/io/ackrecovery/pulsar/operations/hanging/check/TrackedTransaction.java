@@ -46,7 +46,6 @@ final class TrackedTransaction {
     private long kindSince;
     private boolean isHanging;
     private boolean isSecondLook;
-    private boolean isListed;
     private boolean isInDoubt;
     private long answeredAt = Long.MIN_VALUE;
     private TransactionEvidence evidence = TransactionEvidence.of(Set.of());
@@ -116,34 +115,18 @@ final class TrackedTransaction {
     }
 
     /** The coordinator has not called the transaction forgotten, and would soon say the same again. */
-    void postponeQuery(CoordinatorAnswer answer, long now) {
-        long interval = settings.interval().toMillis();
-        long wall = clocks.wall();
-        if (answer instanceof CoordinatorAnswer.Elsewhere running && running.timesOutAt() > wall) {
-            askAt = now + Math.min(running.timesOutAt() - wall, longestPause());
-        } else {
-            askAt = now + intervals * interval;
-            intervals = Math.min(2 * intervals, MAX_INTERVALS);
-        }
+    void postponeQuery(long now) {
+        askAt = now + intervals * settings.interval().toMillis();
+        intervals = Math.min(2 * intervals, MAX_INTERVALS);
     }
 
-    /** Whether the coordinator lists the transaction among the {@link LongTransactions}. */
-    void onList(boolean listed) {
-        isListed = listed;
-    }
-
-    boolean isListed() {
-        return isListed;
-    }
-
-    /** Whether a coordinator in another broker has it, by its last answer or by a list that no answer contradicts. */
+    /** Whether a coordinator in another broker has it, or shows no sign that it does not. */
     boolean isKnownElsewhere() {
-        return is(CoordinatorAnswer.Elsewhere.class) || (isListed && kind.isEmpty());
+        return is(CoordinatorAnswer.Elsewhere.class) || is(CoordinatorAnswer.NotExcluded.class);
     }
 
-    /** Pulsar gives no answer about a healthy transaction either, while one of its topics is not loaded. */
     boolean isNotKnown() {
-        return is(CoordinatorAnswer.NotKnown.class) && !isListed;
+        return is(CoordinatorAnswer.NotKnown.class);
     }
 
     boolean wasSeenBy(long time) {

@@ -49,7 +49,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class BrokerCheckTest {
@@ -86,11 +85,12 @@ class BrokerCheckTest {
     void coordinatorIsOnAnotherBroker() {
         stats.state = "Ready";
         stats.leastSigBits = 1000;
-        stats.ongoingTxnSize = 1;
 
         when(evidence.withParticipants(any(), any())).thenReturn(completedFuture(UNDECIDED));
         when(coordinators.exists(0)).thenReturn(completedFuture(true));
         when(coordinators.stats(0)).thenReturn(completedFuture(Optional.of(stats)));
+        when(coordinators.statsIfOwned(0)).thenReturn(completedFuture(Optional.of(stats)));
+        when(coordinators.inLog(0)).thenReturn(completedFuture(Map.of()));
         when(coordinators.load(0)).thenReturn(CompletableFuture.failedFuture(new TimeoutException()));
         searchReaches(Integer.MAX_VALUE);
         answers(FORGOTTEN);
@@ -111,7 +111,8 @@ class BrokerCheckTest {
         });
 
         assertThat(checks(100).count()).isOne();
-        verify(coordinators, times(2)).ask(ID);
+        verify(coordinators, times(2)).stats(0);
+        verify(coordinators, never()).ask(any());
         verify(evidence).run(any(), anyLong());
         open.clear();
         assertThat(checks(1).count()).isZero();
@@ -130,25 +131,36 @@ class BrokerCheckTest {
     }
 
     @Test
-    void asksAgainAboutARunningTransactionWhenTheLowWaterMarkHasPassedIt() {
-        answers(new CoordinatorAnswer.Elsewhere(Long.MAX_VALUE, 1, Status.OPEN));
-        assertThat(checks(20).count()).isZero();
-        verify(coordinators).ask(ID);
+    void withoutAListOnlyTheLowWaterMarkShowsThatATransactionIsForgotten() {
+        hasOldest(3);
+        HangingReport report = checks(20);
+        assertThat(report.count()).isZero();
+        assertThat(report.notKnown()).isEmpty();
 
-        stats.lowWaterMark = ID.getLeastSigBits();
-        answers(FORGOTTEN);
+        hasOldest(6);
+
         assertThat(checks(2).count()).isOne();
+        verify(coordinators, never()).inLog(anyLong());
+        verify(coordinators, never()).ask(any());
     }
 
     @Test
-    void limitsQueriesAndSaysThatSomeTransactionsAreNotFollowed() {
-        answers(new CoordinatorAnswer.Elsewhere(Long.MAX_VALUE, 1, Status.OPEN));
+    void aCoordinatorThatClosesDuringOneReadingCausesNoFinding() {
+        checks(3);
+        stats.state = "Closing";
+
+        HangingReport report = checks(5);
+
+        assertThat(report.count()).isZero();
+        assertThat(report.notKnown()).hasSize(1);
+    }
+
+    @Test
+    void saysThatSomeTransactionsAreNotFollowed() {
+        hasOldest(3);
         LongStream.range(10, 100).forEach(number -> open.put(new TxnID(0, number), List.of()));
 
         assertThat(checks(3).incomplete()).isTrue();
-        verify(coordinators, times(2)).ask(any());
-        checks(30);
-        verify(coordinators, times(62)).ask(any());
     }
 
     @Test
@@ -159,8 +171,8 @@ class BrokerCheckTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, 1, 20", "true, 100, 20", "true, 200, 20", "false, 1, 130", "false, 200, 130"})
-    void healthyTransactionsBeyondTheLimitDoNotHideAHangingOne(boolean areListed, long number, int withinChecks) {
+    @ValueSource(longs = {1, 100, 200})
+    void healthyTransactionsBeyondTheLimitDoNotHideAHangingOne(long number) {
         TxnID hanging = new TxnID(0, number);
         Map<TxnID, TxnMeta> running = new HashMap<>();
         LongStream.rangeClosed(1, 200).filter(other -> other != number).forEach(other -> {
@@ -171,46 +183,40 @@ class BrokerCheckTest {
             running.put(id, transaction);
             open.put(id, List.of());
         });
-        if (areListed) {
-            publish(running);
-        }
-        answers(new CoordinatorAnswer.Elsewhere(Long.MAX_VALUE, 1, Status.OPEN));
-        when(coordinators.ask(hanging)).thenReturn(completedFuture(FORGOTTEN));
+        publish(running);
+        hasOldest(number == 1 ? 2 : 1);
         checks(3);
         open.put(hanging, List.of());
 
-        assertThat(checks(withinChecks).transactions())
+        assertThat(checks(20).transactions())
                 .extracting(HangingReport.Hanging::transaction)
                 .containsExactly(hanging.toString());
         assertThat(checks(7).count()).isOne();
     }
 
     @Test
-    void countsTheParticipantsThatAQueryInvolves() {
-        answers(new CoordinatorAnswer.Elsewhere(Long.MAX_VALUE, 500, Status.OPEN));
-        open.put(new TxnID(0, 6), List.of());
+    void anOutdatedListCausesNoFindingAndFewReadsOfTheLog() {
+        hasOldest(3);
+        publish(Map.of(ID, begin(Duration.ofHours(1))));
+        publish(Map.of());
+        when(coordinators.inLog(0)).thenReturn(completedFuture(Map.of(ID.getLeastSigBits(), Status.OPEN)));
 
-        checks(3);
+        assertThat(checks(2 + 32).count()).isZero();
 
-        verify(coordinators).ask(any());
+        verify(coordinators, times(6)).inLog(0);
     }
 
     @Test
-    void newTransactionsDoNotKeepAnOlderOneFromBeingAskedAgain() {
-        answers(new CoordinatorAnswer.Elsewhere(0, 1, Status.OPEN));
-        checks(2);
-        when(coordinators.ask(ID))
-                .thenReturn(completedFuture(
-                        new CoordinatorAnswer.Elsewhere(now.plusSeconds(90).toEpochMilli(), 1, Status.OPEN)))
-                .thenReturn(completedFuture(FORGOTTEN));
+    void aLogThatCannotBeReadConfirmsNothing() {
+        hasOldest(3);
+        publish(Map.of(ID, begin(Duration.ofHours(1))));
+        publish(Map.of());
+        when(coordinators.inLog(0)).thenReturn(CompletableFuture.failedFuture(new TimeoutException()));
 
-        for (long number = 10; number < 50; number += 2) {
-            open.put(new TxnID(0, number), List.of());
-            open.put(new TxnID(0, number + 1), List.of());
-            checks(1);
-        }
+        HangingReport report = checks(20);
 
-        assertThat(checks(1).count()).isOne();
+        assertThat(report.count()).isZero();
+        assertThat(report.notKnown()).hasSize(1);
     }
 
     @Test
@@ -264,10 +270,9 @@ class BrokerCheckTest {
             open.put(id, List.of());
         }
         publish(running);
-        answers(new CoordinatorAnswer.NotKnown("a participant is not loaded"));
+        hasOldest(1);
         TxnID hanging = new TxnID(0, 49);
         open.put(hanging, List.of());
-        when(coordinators.ask(hanging)).thenReturn(completedFuture(FORGOTTEN));
 
         HangingReport report = checks(4);
 
@@ -275,16 +280,36 @@ class BrokerCheckTest {
         assertThat(report.notKnown()).isEmpty();
     }
 
-    /** The coordinator would query their topics, also in a namespace that has left. */
     @Test
-    void doesNotAskAboutAListedTransactionUntilTheListDropsIt() {
+    void doesNotReadTheLogForAListedTransactionUntilTheListDropsIt() {
+        hasOldest(3);
         publish(Map.of(ID, begin(Duration.ofHours(1))));
         checks(100);
-        verify(coordinators, never()).ask(any());
+        verify(coordinators, never()).inLog(anyLong());
 
         publish(Map.of());
 
         assertThat(checks(2).count()).isOne();
+        verify(coordinators, never()).ask(any());
+    }
+
+    /** The coordinator would query the topics of the other one, also in a namespace that has left. */
+    @Test
+    void aLookAsksOnlyAboutWhatTheLogDoesNotHave() {
+        hasOldest(3);
+        TxnID running = new TxnID(0, 6);
+        open.put(running, List.of());
+        when(coordinators.inLog(0)).thenReturn(completedFuture(Map.of(running.getLeastSigBits(), Status.OPEN)));
+        long begun = check.beginLook(open);
+
+        check.look(open, begun).join();
+
+        assertThat(check.look(open, begun).join().transactions())
+                .extracting(HangingReport.Hanging::transaction)
+                .containsExactly(ID.toString());
+        assertThat(check.hasMoreToLookAt(begun)).isFalse();
+        verify(coordinators, never()).ask(running);
+        verify(coordinators, never()).stats(anyLong());
     }
 
     @ParameterizedTest
@@ -360,6 +385,7 @@ class BrokerCheckTest {
 
     @Test
     void aLookSendsABoundedNumberOfQueriesAtOnce() {
+        hasOldest(3);
         LongStream.range(10, 20).forEach(number -> open.put(new TxnID(0, number), List.of()));
         when(coordinators.ask(any())).thenReturn(new CompletableFuture<>());
 
@@ -370,7 +396,7 @@ class BrokerCheckTest {
 
     @Test
     void aLookLoadsNoCoordinator() {
-        when(coordinators.stats(0)).thenReturn(completedFuture(Optional.empty()));
+        when(coordinators.statsIfOwned(0)).thenReturn(completedFuture(Optional.empty()));
 
         assertThat(check.look(open, check.beginLook(open)).join().notKnown()).hasSize(1);
         verify(coordinators, never()).load(anyLong());
@@ -378,7 +404,6 @@ class BrokerCheckTest {
 
     @Test
     void searchesForAllHangingTransactionsAtOnce() {
-        stats.ongoingTxnSize = 0;
         LongStream.range(10, 40).forEach(number -> open.put(new TxnID(0, number), List.of()));
 
         HangingReport report = checks(4);
@@ -475,6 +500,7 @@ class BrokerCheckTest {
 
     @Test
     void aLookLeavesPendingWhatASlowCoordinatorHasNoTimeFor() {
+        hasOldest(3);
         LongStream.range(10, 40).forEach(number -> open.put(new TxnID(0, number), List.of()));
         when(coordinators.ask(any())).thenAnswer(call -> {
             nanos += SETTINGS.timeout().toNanos() * 2 / 3;
@@ -514,6 +540,11 @@ class BrokerCheckTest {
         ofOtherBroker
                 .publish(Map.of(0L, new Coordinators.Local(running, stats, Optional.empty())), now.toEpochMilli(), 0)
                 .join();
+    }
+
+    private void hasOldest(long number) {
+        stats.lowWaterMark = number - 1;
+        stats.ongoingTxnSize = 2;
     }
 
     private void answers(CoordinatorAnswer coordinatorAnswer) {
