@@ -159,7 +159,8 @@ public final class ReadOnlyLogs implements PendingAckLogs {
                             LogPosition markDelete = found.cursor().markDelete();
                             return missing(name, listing.ledgers(), ledgers, found)
                                     .thenCombine(
-                                            losses.apply(name),
+                                            losses.apply(name)
+                                                    .thenApply(StaleLedgers.of(listing.ledgers())::removeFrom),
                                             (missing, givenUp) -> new ReadOnlyLog(
                                                     reader,
                                                     LedgerChain.counted(name, ledgers),

@@ -10,6 +10,7 @@ import io.ackrecovery.log.bookkeeper.FailureContext;
 import io.ackrecovery.log.bookkeeper.MissingLedgers;
 import io.ackrecovery.log.bookkeeper.Positions;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.bookkeeper.StaleNodes;
 import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.pulsar.compat.StockInternals;
@@ -64,7 +65,7 @@ final class TopicLosses {
     CompletableFuture<Void> load() {
         return isLoaded
                 ? completedFuture(null)
-                : stored.of(ledgers.getName()).thenAccept(found -> {
+                : stored.of(ledgers.getName()).thenApply(this::withoutStale).thenAccept(found -> {
                     losses = found;
                     isLoaded = true;
                     if (!found.gone().isEmpty()) {
@@ -72,6 +73,12 @@ final class TopicLosses {
                         readers().acknowledgeInAdvance();
                     }
                 });
+    }
+
+    private Losses withoutStale(Losses found) {
+        return BufferProvider.storage(topic)
+                .map(factory -> new StaleNodes(ledgers, factory.getMetaStore()).removeFrom(stored, found))
+                .orElse(found);
     }
 
     TopicReaders readers() {

@@ -7,9 +7,11 @@ import io.ackrecovery.log.bookkeeper.FailureContext;
 import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.ManagedLedgerLogs;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.bookkeeper.StaleNodes;
 import io.ackrecovery.log.internal.lastledger.EndRuling;
 import io.ackrecovery.log.internal.lastledger.EndRuling.Verdict;
 import io.ackrecovery.log.internal.lastledger.LastLedgerRecovery;
+import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.pulsar.logs.BrokerLog;
 import io.ackrecovery.pulsar.logs.LoadRequest;
@@ -407,9 +409,12 @@ final class CoordinatorLoadRequest implements LoadRequest {
 
         @Override
         public CompletionStage<PendingAckLog> read(Set<Long> abandoned) {
-            return new StoredLosses(broker.getLocalMetadataStore())
-                    .of(log)
-                    .thenCompose(losses -> calls.supply(() -> {
+            StoredLosses stored = new StoredLosses(broker.getLocalMetadataStore());
+            return stored.of(log)
+                    .thenCompose(found -> calls.supply(() -> {
+                        StaleNodes stale = StaleNodes.of(parts);
+                        stale.removeFrom(store.usedLedger());
+                        Losses losses = stale.removeFrom(stored, found);
                         store.onLosses(losses);
                         return new CoordinatorLog(parts, abandoned, losses, firstBatch);
                     }))

@@ -4,6 +4,7 @@ import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.bookkeeper.StaleNodes;
 import io.ackrecovery.log.internal.lastledger.LastLedgerRecovery;
 import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.pulsar.checkpoint.CheckpointSchedule;
@@ -336,9 +337,10 @@ final class SubscriptionLoadRequest implements LoadRequest {
 
         @Override
         public CompletionStage<PendingAckLog> read(Set<Long> abandoned) {
-            return new StoredLosses(OwnNodes.of(subscription.broker()))
-                    .of(parts.managedLedger().getName())
-                    .thenCompose(losses -> calls.supply(() -> store.read(abandoned, losses)));
+            StoredLosses stored = new StoredLosses(OwnNodes.of(subscription.broker()));
+            return stored.of(parts.managedLedger().getName())
+                    .thenCompose(found -> calls.supply(
+                            () -> store.read(abandoned, StaleNodes.of(parts).removeFrom(stored, found))));
         }
 
         @Override

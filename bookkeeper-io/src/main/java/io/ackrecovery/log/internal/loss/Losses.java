@@ -161,6 +161,15 @@ public record Losses(
         return new Losses(gone, ends, still, snapshotDiscarded);
     }
 
+    /** Without this ledger and the later ones. */
+    public Losses before(long ledger) {
+        return new Losses(
+                new TreeMap<>(gone).headMap(ledger),
+                new TreeMap<>(ends).headMap(ledger),
+                new TreeMap<>(unread).headMap(ledger),
+                snapshotDiscarded);
+    }
+
     /** Without the ledgers before this one, which are trimmed. */
     public Losses from(long firstLedger) {
         return new Losses(

@@ -24,7 +24,7 @@ public final class UsedLedger {
     private final MetadataStore store;
     private final String log;
 
-    private volatile Set<Long> lastRead = Set.of();
+    private volatile Optional<GetResult> lastRead = Optional.empty();
 
     /** @param store the local metadata store of the Pulsar cluster */
     public UsedLedger(MetadataStore store, String log) {
@@ -35,9 +35,25 @@ public final class UsedLedger {
     /** Empty for the other kinds of log, and for a coordinator that has had no append since the installation. */
     public CompletableFuture<Set<Long>> read() {
         return LogKind.of(log) == LogKind.COORDINATOR
-                ? store.get(path())
-                        .thenApply(found -> lastRead = parse(found).map(Set::of).orElse(Set.of()))
+                ? store.get(path()).thenApply(found -> {
+                    lastRead = found;
+                    return lastRead();
+                })
                 : completedFuture(Set.of());
+    }
+
+    /** The result of the latest {@link #read}. */
+    public Set<Long> lastRead() {
+        return parse(lastRead).map(Set::of).orElse(Set.of());
+    }
+
+    /** Empties the node, unless it was written after the latest {@link #read}. */
+    public CompletableFuture<?> clear() {
+        long version = versionOf(lastRead);
+        return ConditionalWrites.checked(
+                store.put(path(), new byte[0], Optional.of(version)),
+                () -> store.get(path()),
+                now -> versionOf(now) != version);
     }
 
     /**
@@ -47,18 +63,19 @@ public final class UsedLedger {
     public CompletableFuture<?> replaceBy(long ledger) {
         return store.get(path())
                 .thenCompose(found -> parse(found)
-                                .filter(stored -> stored >= ledger && !lastRead.contains(stored))
+                                .filter(stored ->
+                                        stored >= ledger && !lastRead().contains(stored))
                                 .isPresent()
                         ? completedFuture(null)
                         : ConditionalWrites.put(
-                                store,
-                                path(),
-                                String.valueOf(ledger).getBytes(UTF_8),
-                                found.map(stored -> stored.getStat().getVersion())
-                                        .orElse(ABSENT)));
+                                store, path(), String.valueOf(ledger).getBytes(UTF_8), versionOf(found)));
     }
 
-    /** A malformed node counts as none, and the next append replaces it. */
+    private static long versionOf(Optional<GetResult> found) {
+        return found.map(stored -> stored.getStat().getVersion()).orElse(ABSENT);
+    }
+
+    /** An empty or malformed node counts as none, and the next append replaces it. */
     private static Optional<Long> parse(Optional<GetResult> found) {
         return found.map(stored -> Longs.tryParse(new String(stored.getValue(), UTF_8)));
     }

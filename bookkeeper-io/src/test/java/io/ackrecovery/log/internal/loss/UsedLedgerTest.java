@@ -54,6 +54,20 @@ class UsedLedgerTest {
     }
 
     @Test
+    void clearingKeepsWhatWasWrittenAfterTheRead() {
+        put("900");
+        UsedLedger owner = of(7);
+        owner.read().join();
+        owner.replaceBy(900).join();
+
+        owner.clear().join();
+        assertThat(owner.read().join()).containsExactly(900L);
+
+        owner.clear().join();
+        assertThat(read(7)).isEmpty();
+    }
+
+    @Test
     void theStoredNumberAppliesOnlyToItsCoordinator() {
         put("52");
         UsedLedger ofTopic = new UsedLedger(store, "shop/live/persistent/orders_7");

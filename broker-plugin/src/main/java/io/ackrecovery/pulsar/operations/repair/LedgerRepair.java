@@ -13,8 +13,6 @@ import io.ackrecovery.operations.survey.FoundLog;
 import io.ackrecovery.pulsar.operations.repair.Damage.Compacted;
 import io.ackrecovery.pulsar.operations.repair.Damage.Trait;
 import io.ackrecovery.pulsar.operations.repair.LedgerLoss.End;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -22,11 +20,11 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.client.api.WriteHandle;
-import org.apache.bookkeeper.meta.LedgerMetadataSerDe;
 import org.apache.bookkeeper.net.BookieId;
 import org.apache.bookkeeper.proto.BookieProtocol;
 import org.apache.bookkeeper.versioning.Versioned;
 import org.apache.pulsar.compaction.Compactor;
+import org.apache.pulsar.metadata.api.GetResult;
 
 /**
  * Gives up the lost entries of a managed ledger, so that it opens again. It deletes no ledger with data. One that BookKeeper
@@ -251,18 +249,11 @@ record LedgerRepair(Survey survey, AllBrokers brokers, RepairJournal journal) {
 
     /** Keeps the metadata of a ledger as the first repair has found it, in BookKeeper's own format. */
     void save(long id) {
-        if (Work.await(survey.store().get(SAVED + id)).isEmpty()) {
-            Work.await(survey.stored().ledgerMetadata(id))
-                    .ifPresent(
-                            ledger -> Work.await(survey.store().put(SAVED + id, serialize(ledger), Optional.empty())));
-        }
-    }
-
-    private static byte[] serialize(LedgerMetadata ledger) {
-        try {
-            return new LedgerMetadataSerDe().serialize(ledger);
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
+        Optional<GetResult> saved = Work.await(survey.store().get(SAVED + id));
+        Work.await(survey.stored().ledgerMetadata(id))
+                .filter(ledger ->
+                        saved.isEmpty() || SavedLedger.isOfAnother(saved.get().getValue(), ledger))
+                .ifPresent(
+                        ledger -> Work.await(survey.store().put(SAVED + id, SavedLedger.of(ledger), Optional.empty())));
     }
 }
