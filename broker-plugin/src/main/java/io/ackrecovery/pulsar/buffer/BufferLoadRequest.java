@@ -55,6 +55,8 @@ final class BufferLoadRequest implements LoadRequest {
     private final String log;
     private final OwnerCalls calls;
     private final BufferTransactions transactions;
+    private final boolean hasKafka;
+    private volatile boolean hasStopped;
 
     /**
      * Whether the topic was terminated in an empty ledger. Pulsar then forgets its open transactions. No marker can end
@@ -87,8 +89,7 @@ final class BufferLoadRequest implements LoadRequest {
         from.ifPresent(this::follow);
         log = LogKind.bufferOf(TopicName.get(topic.getName()).getPersistenceNamingEncoding());
         calls = supervision.newCalls(log);
-        boolean hasKafka =
-                Provider.hasKafka(topic.getBrokerService().getPulsar().getConfiguration());
+        hasKafka = Provider.hasKafka(topic.getBrokerService().getPulsar().getConfiguration());
         // Pulsar sees a Kafka transaction only in a replay from a snapshot. In a whole read, one abort would hide
         // all that its producer commits. An open one would hold back the topic, as its marker bypasses the buffer.
         transactions = new BufferTransactions(
@@ -229,11 +230,25 @@ final class BufferLoadRequest implements LoadRequest {
         // A broker still remembers the snapshots that a repair has deleted.
         if (snapshot().isPresent() && !recovery.losses().isSnapshotDiscarded()) {
             recovery.complete();
-        } else if (transactions.foundAny() || recovery.hadTransactions()) {
+        } else if ((transactions.foundAny() || recovery.hadTransactions()) && !staysWithoutSnapshot()) {
             recovery.completeWithNewSnapshot();
         } else {
             recovery.completeWithoutTransactions();
         }
+    }
+
+    /**
+     * A snapshot would make the next load apply Kafka aborts, which hides committed messages. A stock broker has none until
+     * the next Pulsar transaction, so we wait for that too. Only a buffer with a snapshot holds back open transactions, and
+     * a stopped one may have stored some.
+     */
+    private boolean staysWithoutSnapshot() {
+        return hasKafka
+                && start.thenApply(from -> from.source() == Source.MISSING_SNAPSHOT)
+                        .getNow(false)
+                && !recovery.losses().isSnapshotDiscarded()
+                && transactions.open().isEmpty()
+                && !hasStopped;
     }
 
     /** If the first message of an open transaction was trimmed after it was read, its marker may be gone unread. */
@@ -244,6 +259,7 @@ final class BufferLoadRequest implements LoadRequest {
 
     @Override
     public void stopped(Throwable cause) {
+        hasStopped = true;
         buffer.stop("The transactions of topic " + topic.getName() + " cannot be recovered: " + Causes.text(cause));
         if (snapshot().isPresent() || recovery.hadTransactions()) {
             buffer.storeWhileStopped();

@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
  * one transaction id for all its transactions. If we read a topic whole for lack of a snapshot, one abort would hide all
  * that the producer has committed, unless we recognize the entries of its handler.
  *
- * <p>A topic with stored skips, losses or a discarded snapshot keeps our recovery, because Pulsar's would deliver its
- * aborted messages. The constructor of a topic cannot wait for that metadata, so the recovery begins with the choice.
+ * <p>A topic with our mark, stored skips, losses or a discarded snapshot keeps our recovery, because Pulsar's can deliver
+ * its aborted messages. The constructor of a topic cannot wait for that metadata, so the recovery begins with the choice.
  */
 final class RecoveryChoice implements AbortedTxnProcessor {
 
@@ -89,7 +89,9 @@ final class RecoveryChoice implements AbortedTxnProcessor {
     private boolean needsOurs() {
         ManagedLedger ledgers = topic.getManagedLedger();
         long first = ledgers.getLedgersInfo().keySet().stream().findFirst().orElse(Long.MIN_VALUE);
-        return !ours.losses().current().from(first).equals(Losses.NONE) || TopicApprovals.hasAnyFrom(ledgers, first);
+        return ours.hadTransactions()
+                || !ours.losses().current().from(first).equals(Losses.NONE)
+                || TopicApprovals.hasAnyFrom(ledgers, first);
     }
 
     private <T> CompletableFuture<T> failAsClosed() {

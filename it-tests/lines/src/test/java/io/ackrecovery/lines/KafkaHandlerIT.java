@@ -16,11 +16,13 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.transaction.Transaction;
@@ -49,6 +51,13 @@ class KafkaHandlerIT {
 
     /** With the epoch 0, the id of all transactions of one Kafka producer. */
     private static final long PRODUCER = 4_711;
+
+    /** Pulsar consumers get it, unless a replay from a snapshot has met its marker. */
+    private static final int KAFKA_ABORTED = 2_000;
+
+    private static final String MARK = "ackRecoveryTransactions";
+
+    private static final AtomicInteger ENDS = new AtomicInteger();
 
     @AutoClose
     private static BrokerCluster cluster;
@@ -117,6 +126,109 @@ class KafkaHandlerIT {
             broker.unload(topic);
             assertThat(delivered(topic)).startsWith(delivered.toArray(Integer[]::new));
         });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMarkedTopicWithBothKindsOfTrafficSurvivesTheLossOfItsSnapshot(boolean segments) throws Exception {
+        broker.broker().getConfiguration().setTransactionBufferSegmentedSnapshotEnabled(segments);
+        String stock = namespace.topic("stock");
+        String ours = namespace.topic("ours");
+        String pending = namespace.topic("pending");
+        List<String> both = List.of(stock, ours);
+        useKafka(false);
+        for (String topic : List.of(stock, ours, pending)) {
+            broker.client().subscribe(topic).close();
+            transactInPulsar(topic, 0, true);
+            transactInPulsar(topic, SnapshotNamespace.ABORTED, false);
+            transact(topic, KAFKA_ABORTED, false);
+            transact(topic, 1, true);
+            Pause.until(() -> isMarked(topic));
+        }
+        useKafka(true);
+        Transaction open = broker.client().begin();
+        broker.client().produce(pending, open, SnapshotNamespace.ABORTED, 1);
+        for (String topic : List.of(stock, ours, pending)) {
+            broker.unload(topic);
+        }
+        for (String suffix : segments ? List.of("_indexes", "_segments") : List.of("")) {
+            broker.broker()
+                    .getAdminClient()
+                    .topics()
+                    .delete(namespace.topic("__transaction_buffer_snapshot" + suffix), true);
+        }
+        restart();
+        broker.broker().getConfiguration().setTransactionBufferSegmentedSnapshotEnabled(segments);
+
+        // A snapshot from the first load would make the second one apply the Kafka abort between them.
+        reload(stock, ours);
+        for (String topic : both) {
+            transact(topic, KAFKA_ABORTED, false);
+            transact(topic, 2, true);
+        }
+        reload(stock, ours);
+        assertThat(deliveredAgain(stock))
+                .containsExactly(0, SnapshotNamespace.ABORTED, KAFKA_ABORTED, 1, KAFKA_ABORTED, 2);
+        assertThat(deliveredAgain(ours)).containsExactly(0, KAFKA_ABORTED, 1, KAFKA_ABORTED, 2);
+
+        // The next Pulsar transaction writes a snapshot, which must have the earlier abort.
+        transactInPulsar(ours, 3, true);
+        broker.unload(ours);
+        broker.withStockBuffers(() -> assertThat(isSupervised(ours)).isFalse());
+        assertThat(deliveredAgain(ours)).containsExactly(0, KAFKA_ABORTED, 1, KAFKA_ABORTED, 2, 3);
+
+        assertThat(isSupervised(pending)).isTrue();
+        transact(pending, 2, true);
+        assertThat(broker.loaded(pending).getMaxReadPosition())
+                .isLessThan(broker.loaded(pending).getLastPosition());
+        broker.broker().getAdminClient().transactions().abortTransaction(open.getTxnID());
+        assertThat(deliveredAgain(pending)).containsExactly(0, KAFKA_ABORTED, 1, 2);
+    }
+
+    @Test
+    void aMarkedTopicWithASnapshotDeliversWhatAStockBrokerDoes() throws Exception {
+        String stock = namespace.topic("stock");
+        String ours = namespace.topic("ours");
+        useKafka(false);
+        for (String topic : List.of(stock, ours)) {
+            broker.client().subscribe(topic).close();
+            transact(topic, KAFKA_ABORTED, false);
+            transactInPulsar(topic, SnapshotNamespace.ABORTED, false);
+            SnapshotNamespace.takeSnapshot(broker, topic);
+            transact(topic, 0, true);
+            transactInPulsar(topic, SnapshotNamespace.ABORTED, false);
+            transactInPulsar(topic, 1, true);
+            Pause.until(() -> isMarked(topic));
+        }
+        useKafka(true);
+
+        reload(stock, ours);
+
+        assertThat(delivered(ours)).isEqualTo(delivered(stock)).containsExactly(KAFKA_ABORTED, 0, 1);
+    }
+
+    @Test
+    void kafkaTransactionsMarkNoTopicAndAnOperatorsMarkHidesNone() throws Exception {
+        String topic = namespace.topic("orders");
+        broker.client().subscribe(topic).close();
+        transact(topic, KAFKA_ABORTED, false);
+        transact(topic, 0, true);
+        for (boolean hasHandler : List.of(false, true)) {
+            useKafka(hasHandler);
+            broker.unload(topic);
+            assertThat(isSupervised(topic)).isFalse();
+            assertThat(deliveredAgain(topic)).containsExactly(KAFKA_ABORTED, 0);
+            assertThat(isMarked(topic)).isFalse();
+        }
+
+        broker.broker().getAdminClient().topics().updateProperties(topic, Map.of(MARK, "true"));
+        broker.unload(topic);
+        assertThat(isSupervised(topic)).isTrue();
+        transact(topic, KAFKA_ABORTED, false);
+        transact(topic, 1, true);
+        broker.unload(topic);
+
+        assertThat(deliveredAgain(topic)).containsExactly(KAFKA_ABORTED, 0, KAFKA_ABORTED, 1);
     }
 
     @Test
@@ -231,6 +343,7 @@ class KafkaHandlerIT {
         new RecoveryResource(broker, managedLedger(topic) + "__transaction_buffer").skipAll();
 
         useKafka(true);
+        broker.broker().getAdminClient().topics().removeProperties(topic, MARK);
         broker.unload(topic);
         assertThat(isSupervised(topic)).isTrue();
         SnapshotNamespace.takeSnapshot(broker, topic);
@@ -243,6 +356,9 @@ class KafkaHandlerIT {
             broker.loaded(topic).getManagedLedger().trimConsumedLedgersInBackground(new CompletableFuture<>());
             return !broker.ledgersOf(topic).contains(ledger);
         });
+        broker.unload(topic);
+        assertThat(isSupervised(topic)).as("with the mark").isTrue();
+        broker.broker().getAdminClient().topics().removeProperties(topic, MARK);
         broker.unload(topic);
         assertThat(isSupervised(topic)).isFalse();
     }
@@ -289,6 +405,29 @@ class KafkaHandlerIT {
             return lines.all().stream()
                     .anyMatch(line -> line.startsWith("Recovery")
                             && line.contains(managedLedger(topic) + "__transaction_buffer"));
+        }
+    }
+
+    /** Loads the first topic with Pulsar's buffer, and the second with ours. */
+    private static void reload(String stock, String ours) throws Exception {
+        broker.unload(stock);
+        broker.withStockBuffers(() -> assertThat(isSupervised(stock)).isFalse());
+        broker.unload(ours);
+        assertThat(SnapshotNamespace.load(broker, ours).getTransactionBuffer().checkIfTBRecoverCompletely())
+                .succeedsWithin(Pause.TIMEOUT);
+    }
+
+    private static boolean isMarked(String topic) throws Exception {
+        return broker.loaded(topic).getManagedLedger().getProperties().containsKey(MARK);
+    }
+
+    private static void transactInPulsar(String topic, int value, boolean commit) throws Exception {
+        Transaction transaction = broker.client().begin();
+        broker.client().produce(topic, transaction, value, 1);
+        if (commit) {
+            TransactionClient.commit(transaction);
+        } else {
+            TransactionClient.abort(transaction);
         }
     }
 
@@ -340,6 +479,17 @@ class KafkaHandlerIT {
     private static List<Integer> delivered(String topic) throws Exception {
         try (Consumer<Integer> consumer = broker.client().subscribe(topic)) {
             return broker.client().deliveredBeforeNext(consumer);
+        }
+    }
+
+    /** Like {@link #delivered}, for a topic that is read more than once. */
+    private static List<Integer> deliveredAgain(String topic) throws Exception {
+        int end = ENDS.decrementAndGet();
+        try (Consumer<Integer> consumer = broker.client().subscribe(topic, "until" + end)) {
+            broker.client().produce(topic, end, 1);
+            return broker.client().deliveredBefore(consumer, end).stream()
+                    .filter(value -> value >= 0)
+                    .toList();
         }
     }
 
