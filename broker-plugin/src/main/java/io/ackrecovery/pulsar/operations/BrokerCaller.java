@@ -8,12 +8,15 @@ import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.runtime.AccessSettings;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import javax.servlet.http.HttpServletRequest;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.broker.authentication.AuthenticationDataSource;
+import org.apache.pulsar.broker.authentication.AuthenticationDataSubscription;
 import org.apache.pulsar.broker.authentication.AuthenticationParameters;
+import org.apache.pulsar.broker.authentication.AuthenticationProvider;
 import org.apache.pulsar.broker.authorization.AuthorizationService;
 import org.apache.pulsar.broker.web.AuthenticationFilter;
 import org.apache.pulsar.common.naming.NamespaceName;
@@ -25,6 +28,7 @@ import org.apache.pulsar.common.policies.data.TopicOperation;
  * A client of the broker's web port, which has authenticated it. The rules are those of Pulsar's own admin API, also for requests that
  * Pulsar's proxy forwards: a command needs a superuser if authorization is enabled.
  * A role can then read the topics whose statistics Pulsar shows it; all else needs a superuser or a monitoring role.
+ * A proxy's credentials never count for its original principal.
  */
 record BrokerCaller(
         PulsarService broker,
@@ -33,6 +37,9 @@ record BrokerCaller(
         boolean usesTls,
         AuthenticationParameters authentication)
         implements Caller {
+
+    /** Makes a provider judge a role by its name. Null would do that too, but not every provider expects it. */
+    private static final AuthenticationDataSource NO_CREDENTIALS = new AuthenticationDataSubscription(null, null);
 
     static BrokerCaller of(PulsarService broker, AccessSettings access, HttpServletRequest request) {
         return new BrokerCaller(
@@ -76,7 +83,7 @@ record BrokerCaller(
         if (need != Need.COMMAND || !conf.isAuthorizationEnabled()) {
             return CompletableFuture.completedStage(null);
         }
-        return authorization.isSuperUser(authentication).thenAccept(allowed -> {
+        return isSuperUser().thenAccept(allowed -> {
             if (!allowed) {
                 throw new Refusal(403, "this command needs a superuser of the Pulsar cluster");
             }
@@ -90,16 +97,26 @@ record BrokerCaller(
         if (!conf.isAuthenticationEnabled() || !conf.isAuthorizationEnabled()) {
             return CompletableFuture.completedStage(true);
         }
-        String role = authentication.getClientRole();
-        return orUnavailable(() -> authorization().isProxyRole(role)
-                ? readsAll(role).thenCombine(readsAll(authentication.getOriginalPrincipal()), Boolean::logicalAnd)
-                : readsAll(role));
+        return orUnavailable(() -> {
+            CompletableFuture<Boolean> client =
+                    readsAll(authentication.getClientRole(), authentication.getClientAuthenticationDataSource());
+            return isProxied()
+                    ? and(
+                            client,
+                            () -> or(
+                                    readsAll(authentication.getOriginalPrincipal(), NO_CREDENTIALS), this::isSuperUser))
+                    : client;
+        });
     }
 
-    private CompletableFuture<Boolean> readsAll(String role) {
+    private CompletableFuture<Boolean> readsAll(String role, AuthenticationDataSource credentials) {
         return access.monitoringRoles().contains(role)
                 ? CompletableFuture.completedFuture(true)
-                : authorization().isSuperUser(role, authentication.getClientAuthenticationDataSource());
+                : authorization().isSuperUser(role, credentials);
+    }
+
+    private CompletableFuture<Boolean> isSuperUser() {
+        return confirmed(authorization().isSuperUser(authentication), authorization()::isSuperUser);
     }
 
     /** Asks what {@code pulsar-admin topics stats} asks. */
@@ -111,9 +128,12 @@ record BrokerCaller(
         } catch (RuntimeException invalid) {
             return CompletableFuture.completedStage(false);
         }
-        return inTenant(
-                name.getTenant(),
-                () -> authorization().allowTopicOperationAsync(name, TopicOperation.GET_STATS, authentication));
+        return inNamespace(
+                name.getNamespaceObject(),
+                () -> confirmed(
+                        authorization().allowTopicOperationAsync(name, TopicOperation.GET_STATS, authentication),
+                        (role, credentials) -> authorization()
+                                .allowTopicOperationAsync(name, TopicOperation.GET_STATS, role, credentials)));
     }
 
     /** A namespace has no statistics, so this asks what {@code pulsar-admin topics list} asks. */
@@ -125,27 +145,79 @@ record BrokerCaller(
         } catch (RuntimeException invalid) {
             return CompletableFuture.completedStage(false);
         }
-        return inTenant(
-                name.getTenant(),
-                () -> authorization()
-                        .allowNamespaceOperationAsync(
-                                name,
-                                NamespaceOperation.GET_TOPICS,
-                                authentication.getOriginalPrincipal(),
-                                authentication.getClientRole(),
-                                authentication.getClientAuthenticationDataSource()));
+        return inNamespace(
+                name,
+                () -> confirmed(
+                        authorization()
+                                .allowNamespaceOperationAsync(
+                                        name,
+                                        NamespaceOperation.GET_TOPICS,
+                                        authentication.getOriginalPrincipal(),
+                                        authentication.getClientRole(),
+                                        authentication.getClientAuthenticationDataSource()),
+                        (role, credentials) -> authorization()
+                                .allowNamespaceOperationAsync(name, NamespaceOperation.GET_TOPICS, role, credentials)));
     }
 
-    /** Pulsar's provider fails for a tenant that does not exist, in the same way as without its metadata store. */
-    private CompletionStage<Boolean> inTenant(String tenant, Supplier<CompletableFuture<Boolean>> check) {
+    /**
+     * Confirms Pulsar's answer for the original principal. Before 4.0.14 and 4.2.5, Pulsar judges that principal with the
+     * credentials of the request, even if they are the proxy's.
+     *
+     * @param right the same question for one role
+     */
+    private CompletableFuture<Boolean> confirmed(
+            CompletableFuture<Boolean> answer,
+            BiFunction<String, AuthenticationDataSource, CompletableFuture<Boolean>> right) {
+        return isProxied()
+                ? and(
+                        answer,
+                        () -> or(
+                                right.apply(authentication.getOriginalPrincipal(), NO_CREDENTIALS),
+                                this::hasTokenOfPrincipal))
+                : answer;
+    }
+
+    /** A proxy that authenticates with its certificate passes its client's token on, whose further roles count. */
+    private CompletableFuture<Boolean> hasTokenOfPrincipal() {
+        AuthenticationDataSource credentials = authentication.getClientAuthenticationDataSource();
+        AuthenticationProvider tokens =
+                broker.getBrokerService().getAuthenticationService().getAuthenticationProvider("token");
+        if (tokens == null || credentials == null || credentials.getHttpHeader("Authorization") == null) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return Stages.call(() -> tokens.authenticateAsync(credentials))
+                .handle((role, invalid) -> authentication.getOriginalPrincipal().equals(role));
+    }
+
+    private boolean isProxied() {
+        return authorization().isProxyRole(authentication.getClientRole());
+    }
+
+    private CompletionStage<Boolean> inNamespace(NamespaceName namespace, Supplier<CompletableFuture<Boolean>> check) {
+        if (namespace.equals(NamespaceName.SYSTEM_NAMESPACE)) {
+            // It has the coordinators of all tenants, and every transactional client needs a grant in it.
+            return mayReadAll();
+        }
+        String tenant = namespace.getTenant();
         if (tenant.equals(".") || tenant.equals("..")) {
             // The metadata store refuses such a path.
             return CompletableFuture.completedStage(false);
         }
+        // Pulsar's provider fails for a tenant that does not exist, in the same way as without its metadata store.
         return orUnavailable(() -> broker.getPulsarResources()
                 .getTenantResources()
                 .getTenantAsync(tenant)
                 .thenCompose(found -> found.isPresent() ? check.get() : CompletableFuture.completedFuture(false)));
+    }
+
+    private static CompletableFuture<Boolean> and(
+            CompletableFuture<Boolean> first, Supplier<CompletableFuture<Boolean>> second) {
+        return first.thenCompose(holds -> holds ? second.get() : first);
+    }
+
+    private static CompletableFuture<Boolean> or(
+            CompletableFuture<Boolean> first, Supplier<CompletableFuture<Boolean>> second) {
+        return first.thenCompose(holds -> holds ? first : second.get());
     }
 
     private static CompletionStage<Boolean> orUnavailable(Supplier<CompletableFuture<Boolean>> check) {

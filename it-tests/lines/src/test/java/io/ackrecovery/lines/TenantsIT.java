@@ -2,7 +2,6 @@ package io.ackrecovery.lines;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ackrecovery.it.support.Coordinators;
 import io.ackrecovery.it.support.HangingCases;
@@ -19,7 +18,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.pulsar.broker.PulsarService;
@@ -36,7 +34,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What each role can read by default. Requests go to the first broker, and the second owns the tenant {@code shop}. */
+/**
+ * What the answers show to each role; {@link RightsIT} has who gets one. Requests go to the first broker, and the second
+ * owns the tenant {@code shop}.
+ */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 class TenantsIT {
 
@@ -60,36 +61,6 @@ class TenantsIT {
 
     private static final List<String> ROLES =
             List.of(Roles.ADMIN, MONITOR, SHOP_ADMIN, BANK_ADMIN, CONSUMER, PRODUCER, Roles.READER);
-
-    private enum Rule {
-        ANY_ROLE,
-        TOPIC,
-        MONITORING
-    }
-
-    /** Each command needs a superuser. */
-    private static final Map<String, Rule> READS = Map.ofEntries(
-            Map.entry("openapi.json", Rule.ANY_ROLE),
-            Map.entry("recoveries", Rule.TOPIC),
-            Map.entry("recoveries/{id}", Rule.TOPIC),
-            Map.entry("recoveries/{id}/preview", Rule.TOPIC),
-            Map.entry("diagnosis", Rule.TOPIC),
-            Map.entry("diagnosis/cluster", Rule.MONITORING),
-            Map.entry("diagnosis/broker", Rule.MONITORING),
-            Map.entry("diagnosis/topic", Rule.MONITORING),
-            Map.entry("diagnosis/coordinators", Rule.MONITORING),
-            Map.entry("repairs/{id}", Rule.MONITORING),
-            Map.entry("repair/facts", Rule.MONITORING),
-            Map.entry("history", Rule.MONITORING),
-            Map.entry("events", Rule.MONITORING),
-            Map.entry("cluster", Rule.MONITORING),
-            Map.entry("cluster/node", Rule.MONITORING),
-            Map.entry("brokers", Rule.MONITORING),
-            Map.entry("hanging", Rule.MONITORING),
-            Map.entry("hanging/now", Rule.MONITORING),
-            Map.entry("ruling", Rule.MONITORING),
-            Map.entry("rights", Rule.MONITORING),
-            Map.entry("version", Rule.MONITORING));
 
     private static SecuredBrokers brokers;
     private static PulsarService first;
@@ -150,70 +121,33 @@ class TenantsIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void everyRouteHasItsRule(boolean isProxied) throws Exception {
-        JsonNode paths = JSON.readTree(
-                        brokers.get(first, Roles.ADMIN, "openapi.json").body())
-                .get("paths");
-        for (String role : ROLES) {
-            boolean readsAll = role.equals(Roles.ADMIN) || role.equals(MONITOR);
-            boolean hasStatistics = pulsarAllows(role, isProxied, "persistent/shop/app/eu-orders/stats");
-            assertThat(hasStatistics)
-                    .as(role)
-                    .isEqualTo(
-                            List.of(Roles.ADMIN, SHOP_ADMIN, CONSUMER, PRODUCER).contains(role));
-            for (Map.Entry<String, JsonNode> path : paths.properties()) {
-                if (!path.getKey().startsWith(API)) {
-                    // Only a node serves it.
-                    continue;
-                }
-                String route = path.getKey().substring(API.length());
-                if (path.getValue().has("post")) {
-                    // The parameter is invalid, so the command of a superuser changes nothing.
-                    assertThat(send(first, role, isProxied, "POST", route.replace("{id}", "x") + "?x=1")
-                                            .statusCode()
-                                    == 403)
-                            .as("%s is refused %s", role, route)
-                            .isEqualTo(!role.equals(Roles.ADMIN));
-                }
-                if (path.getValue().has("get")) {
-                    assertThat(READS).as("the rules").containsKey(route);
-                    Rule rule = READS.get(route);
-                    assertRead(
-                            role,
-                            isProxied,
-                            route,
-                            readsAll || rule == Rule.ANY_ROLE || (rule == Rule.TOPIC && hasStatistics));
+    void aTenantsAnswersShowOnlyItsOwn(boolean isProxied) throws Exception {
+        String forwarded = "brokers/" + second.getBrokerId() + "/";
+        for (String role : List.of(SHOP_ADMIN, CONSUMER, PRODUCER)) {
+            for (String path : List.of(
+                    "recoveries?topic=" + ORDERS,
+                    recovery(ORDERS),
+                    recovery(ORDERS) + "/preview",
+                    "diagnosis?topic=" + ORDERS)) {
+                for (HttpResponse<String> answer : List.of(
+                        send(second, role, isProxied, "GET", path),
+                        send(first, role, isProxied, "GET", path.startsWith("diagnosis") ? path : forwarded + path))) {
+                    assertThat(answer.statusCode())
+                            .as("%s: %s", role, answer.uri())
+                            .isEqualTo(200);
+                    assertThat(answer.body())
+                            .contains("eu-orders")
+                            .doesNotContain("bank", "byPhase", "admin at", first.getBrokerId());
                 }
             }
         }
     }
 
-    /** Asks the owner itself, and through the other broker. */
-    private static void assertRead(String role, boolean isProxied, String route, boolean isAllowed) throws Exception {
-        String path = route.replace("recoveries/{id}", recovery(ORDERS)).replace("{id}", "0")
-                + (List.of("recoveries", "diagnosis", "diagnosis/topic").contains(route) ? "?topic=" + ORDERS : "");
-        boolean isForwarded =
-                !List.of("events", "diagnosis", "diagnosis/cluster").contains(route);
-        String method = route.equals("events") ? "HEAD" : "GET";
-        for (HttpResponse<String> answer : List.of(
-                send(second, role, isProxied, method, path),
-                send(
-                        first,
-                        role,
-                        isProxied,
-                        method,
-                        (isForwarded ? "brokers/" + second.getBrokerId() + "/" : "") + path))) {
-            assertThat(answer.statusCode())
-                    .as("%s: %s: %s", role, answer.uri(), answer.body())
-                    .isEqualTo(!isAllowed ? 403 : route.equals("repairs/{id}") ? 404 : 200);
-            if (!isAllowed && method.equals("GET")) {
-                assertThat(answer.body()).contains("ackRecoveryAccessMonitoringRoles");
-            } else if (READS.get(route) == Rule.TOPIC && !role.equals(Roles.ADMIN) && !role.equals(MONITOR)) {
-                assertThat(answer.body())
-                        .contains("eu-orders")
-                        .doesNotContain("bank", "byPhase", "admin at", first.getBrokerId());
-            }
-        }
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMonitoringRoleDiagnosesAllTenants(boolean isProxied) throws Exception {
+        assertThat(send(first, MONITOR, isProxied, "GET", "diagnosis/cluster").body())
+                .contains("eu-orders", "payments");
     }
 
     @ParameterizedTest

@@ -1,7 +1,8 @@
 package io.ackrecovery.it.support;
 
+import io.jsonwebtoken.Jwts;
 import java.util.Map;
-import java.util.Optional;
+import java.util.stream.Stream;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 import org.apache.pulsar.broker.authentication.AuthenticationProviderToken;
@@ -45,7 +46,14 @@ public final class Roles {
                 "token:" + token(ADMIN));
     }
 
-    public static String token(String role) {
-        return AuthTokenUtils.createToken(KEY, role, Optional.empty());
+    /** The claim {@code sub} has the first role, and {@code roles} has all. */
+    public static String token(String role, String... further) {
+        return Jwts.builder()
+                .claim("sub", role)
+                .claim(
+                        "roles",
+                        Stream.concat(Stream.of(role), Stream.of(further)).toList())
+                .signWith(KEY)
+                .compact();
     }
 }

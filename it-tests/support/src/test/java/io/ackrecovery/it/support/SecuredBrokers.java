@@ -11,6 +11,7 @@ import java.security.KeyStore;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -33,6 +34,9 @@ public final class SecuredBrokers implements AutoCloseable {
 
     /** The superuser as which the brokers call each other. */
     public static final String BROKER_ROLE = "broker";
+
+    /** The role of this fixture's requests to a broker that authenticates them by their certificate. */
+    public static final String CERTIFICATE_ROLE = "127.0.0.1";
 
     private static final String PATH = "/admin/v3/ack-recovery";
     private static final String API = PATH + "/api/v1/";
@@ -74,7 +78,7 @@ public final class SecuredBrokers implements AutoCloseable {
                 "-keysize",
                 "2048",
                 "-dname",
-                "CN=127.0.0.1",
+                "CN=" + CERTIFICATE_ROLE,
                 "-ext",
                 "SAN=ip:127.0.0.1,dns:localhost",
                 file);
@@ -167,6 +171,14 @@ public final class SecuredBrokers implements AutoCloseable {
         return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
     }
 
+    /** Sends a request without a body, with only these headers and {@link #CERTIFICATE_ROLE}'s certificate. */
+    public HttpResponse<String> send(PulsarService asked, String method, String path, Map<String, String> headers)
+            throws Exception {
+        HttpRequest.Builder request = request(asked, path).method(method, HttpRequest.BodyPublishers.noBody());
+        headers.forEach(request::header);
+        return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+    }
+
     /** Like {@link #get}, for a command. The headers are names and values in turn. */
     public HttpResponse<String> post(PulsarService asked, String role, String path, String body, String... headers)
             throws Exception {
@@ -177,9 +189,12 @@ public final class SecuredBrokers implements AutoCloseable {
     }
 
     private static HttpRequest.Builder request(PulsarService asked, String role, String path) {
+        return request(asked, path).header("Authorization", "Bearer " + Roles.token(role));
+    }
+
+    private static HttpRequest.Builder request(PulsarService asked, String path) {
         return HttpRequest.newBuilder(URI.create(asked.getWebServiceAddressTls() + path))
-                .timeout(Duration.ofMinutes(2))
-                .header("Authorization", "Bearer " + Roles.token(role));
+                .timeout(Duration.ofMinutes(2));
     }
 
     @Override

@@ -135,7 +135,7 @@ final class TenantReads {
             throw new Refusal(
                     403,
                     "this role may not read the statistics of this topic or namespace: check the name, have its tenant"
-                            + " grant the role produce or consume" + OR_MONITOR);
+                            + " grant the role produce or consume (no grant opens pulsar/system)" + OR_MONITOR);
         }
     }
 }

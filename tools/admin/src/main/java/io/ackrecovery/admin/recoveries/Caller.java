@@ -25,7 +25,10 @@ public interface Caller {
         return CompletableFuture.completedStage(true);
     }
 
-    /** Whether it sees this topic, which has a short or full name. Must not block. */
+    /**
+     * Whether it sees this topic, which has a short or full name. The topic of a coordinator needs {@link #mayReadAll}, as
+     * does its namespace. Must not block.
+     */
     default CompletionStage<Boolean> mayReadTopic(String topic) {
         return mayReadAll();
     }
