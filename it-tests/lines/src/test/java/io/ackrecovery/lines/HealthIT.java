@@ -142,7 +142,7 @@ class HealthIT {
                     .asText()
                     .equals("0,1"));
             browser.screenshot(Path.of("target/screenshots/health.png"));
-            String skip = browser.text("#health li:nth-child(2) .command:last-child code");
+            String skip = browser.text("#health li:nth-child(3) .command:last-child code");
             Pause.until(() -> browser.text("#retry-all").startsWith("Retry 1"));
             browser.script("document.querySelector('#health p button').click()");
             Pause.until(() -> browser.text("#preview-gap").contains("ledger"));

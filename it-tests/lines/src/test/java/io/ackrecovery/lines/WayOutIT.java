@@ -142,6 +142,11 @@ class WayOutIT {
             }
         }
         assertThat(shell.paste(forAll.get(1))).contains("continue: 0");
+
+        loseRecordsOfCoordinator();
+        assertThat(shell.paste(forAll.get(1).replace("subscription", "transaction_coordinator")))
+                .contains("continue: 1", "Lasting caution");
+        Coordinators.of(broker.broker()).loadEventually(0);
     }
 
     /** Returns the first ledger of the input. */
@@ -157,6 +162,13 @@ class WayOutIT {
                 .deleteLedger(broker.ledgersOf(OUTPUT).get(1));
         reload(OUTPUT);
 
+        loseRecordsOfCoordinator();
+
+        new DiagnosisResource(broker).ofCluster("recovery_stopped", "2 recoveries");
+        return broker.ledgersOf(INPUT).get(0);
+    }
+
+    private void loseRecordsOfCoordinator() throws Exception {
         Coordinators coordinators = Coordinators.of(broker.broker());
         coordinators.beginMany(0, BrokerCluster.ENTRIES_PER_LEDGER);
         long lost = Collections.max(coordinators.ledgers(0));
@@ -164,11 +176,7 @@ class WayOutIT {
         coordinators.unload(0);
         broker.broker().getBookKeeperClient().deleteLedger(lost);
         coordinators.connect(0);
-
-        DiagnosisResource diagnosis = new DiagnosisResource(broker);
-        diagnosis.ofCluster("coordinator_stopped");
-        diagnosis.ofCluster("recovery_stopped", "2 recoveries");
-        return broker.ledgersOf(INPUT).get(0);
+        new DiagnosisResource(broker).ofCluster("coordinator_stopped");
     }
 
     private void loseAcknowledgements(String topic, List<String> subscriptions) throws Exception {

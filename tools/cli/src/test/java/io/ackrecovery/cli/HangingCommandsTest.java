@@ -247,8 +247,7 @@ class HangingCommandsTest {
 
         assertThat(ran.out())
                 .contains(END + "'(0,2)' --topics persistent://t/n/late --commit --yes", "1 transaction is hanging.")
-                .containsOnlyOnce("abort: ")
-                .contains("abort-transaction --most-sig-bits 0 --least-sig-bits 3");
+                .doesNotContain("abort: ", "abort-transaction");
         assertThat(ran.code()).isZero();
     }
 

@@ -191,12 +191,12 @@ class PulsarClusterCommandsTest {
     }
 
     @Test
-    void auditPrintsTheCommandsThatAbortATransactionAndDeleteAnOrphan() throws Exception {
+    void auditPrintsTheDeletionOfAnOrphanAndNoAbortOfARunningTransaction() throws Exception {
         assertThat(run("audit", "--all").out())
-                .contains(
-                        "abort:    pulsar-admin transactions abort-transaction --most-sig-bits 0 --least-sig-bits 1\n")
+                .doesNotContain("abort-transaction")
+                .contains("diagnose: pulsar-admin ack-recovery diagnose persistent://t/n/orders\n")
                 .contains("delete:   pulsar-admin topics delete persistent://t/n/orders-orphan" + SUFFIX + "\n")
-                .contains(Advice.BEFORE_ABORT, Advice.BEFORE_DELETE);
+                .contains(Advice.UNLESS_HANGING, Advice.BEFORE_DELETE);
         assertThat(json(run("audit", "--tenant", "t", "--output", "json")).findValuesAsText("deleteCommand"))
                 .containsOnlyOnce("pulsar-admin topics delete persistent://t/n/orders-orphan" + SUFFIX)
                 .filteredOn(command -> !command.equals("null"))
@@ -209,7 +209,7 @@ class PulsarClusterCommandsTest {
 
         assertThat(run("inspect", TOPIC + "-orphan" + SUFFIX).out())
                 .contains(delete, Advice.BEFORE_DELETE)
-                .contains("pulsar-admin transactions abort-transaction --most-sig-bits 0 --least-sig-bits 1");
+                .doesNotContain("abort-transaction");
         assertThat(run("inspect", LOG).out()).doesNotContain("topics delete");
     }
 
@@ -345,7 +345,8 @@ class PulsarClusterCommandsTest {
         assertThat(ran.out())
                 .contains("begin (3,1)", "update (3,1) from open to committing", "begin (3,2)")
                 .contains("open transactions: 1\n(3,2), ")
-                .contains("abort-transaction --most-sig-bits 3 --least-sig-bits 2");
+                .contains(Advice.UNLESS_HANGING)
+                .doesNotContain("abort-transaction");
         JsonNode audited = json(run("audit", "--tenant", "pulsar", "--output", "json"));
         assertThat(audited.get("logs")).hasSize(1);
         JsonNode log = audited.get("logs").get(0);

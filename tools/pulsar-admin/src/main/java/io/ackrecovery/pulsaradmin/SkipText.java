@@ -21,6 +21,7 @@ record SkipText(Output out, JsonNode recovery, JsonNode preview) {
         Output.texts(preview.path("notes")).stream()
                 .skip(isIncomplete() ? 1 : 0)
                 .forEach(note -> out.wrap("  ", note));
+        out.wrap("  ", "After a skip, Pulsar can trim the inputs of lost results. diagnose prints how to keep them.");
         out.wrap(
                 "  ",
                 "Nothing was skipped. Repeat the command with " + confirmation

@@ -4,11 +4,11 @@ import io.ackrecovery.cli.Colors;
 import io.ackrecovery.cli.audit.LogReport.Kind;
 import io.ackrecovery.cli.internal.ReportText;
 import io.ackrecovery.operations.advice.Advice;
+import io.ackrecovery.operations.advice.SkipAdvice;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -20,25 +20,41 @@ record AuditSteps(ReportText text, Colors paint) {
 
     /** @param hangingIds the transactions that have their own commands */
     void print(List<LogReport> logs, Set<String> hangingIds) {
-        logs.stream()
-                .filter(log -> log.advice().isPresent())
+        List<LogReport> stopped =
+                logs.stream().filter(log -> log.advice().isPresent()).toList();
+        List<Advice.Step> skips = stopped.stream()
+                .flatMap(log -> log.advice().orElseThrow().steps().stream())
+                .filter(Advice.Step::skipsEntries)
+                .toList();
+        if (!skips.isEmpty()) {
+            printForInputs("After a skip, the inputs of lost results can be gone.", SkipAdvice.toKeep(skips), "keep:");
+        }
+        stopped.stream()
                 .collect(Collectors.groupingBy(
                         log -> List.of(log.kind(), log.cause().loss()), LinkedHashMap::new, Collectors.toList()))
                 .values()
                 .forEach(this::printStopped);
+        if (!skips.isEmpty()) {
+            printForInputs("Inputs that you keep take up storage.", SkipAdvice.toRelease(skips), "release:");
+        }
         printCommands(
                 "Logs without a subscription take up storage.",
+                "warning:",
                 Advice.BEFORE_DELETE,
-                command -> text.command(LABEL.formatted("delete:"), command),
+                "delete:",
                 logs.stream().map(LogReport::deleteCommand));
         printCommands(
                 "Open transactions keep logs from being trimmed, so their loads take longer.",
-                Advice.BEFORE_ABORT,
-                this::printAbort,
+                "remedy:",
+                Advice.UNLESS_HANGING,
+                "diagnose:",
                 logs.stream()
-                        .map(LogReport::shrinking)
-                        .filter(held -> held != null && !hangingIds.contains(held.heldBy()))
-                        .map(Shrinking::abortCommand));
+                        .filter(log -> log.topic() != null && isHeld(log.shrinking(), hangingIds))
+                        .map(log -> Advice.toDiagnose(log.topic()).command()));
+    }
+
+    private static boolean isHeld(@Nullable Shrinking log, Set<String> hangingIds) {
+        return log != null && log.heldBy() != null && !hangingIds.contains(log.heldBy());
     }
 
     private void printStopped(List<LogReport> logs) {
@@ -68,20 +84,25 @@ record AuditSteps(ReportText text, Colors paint) {
     }
 
     private void printCommands(
-            String effect, String warning, Consumer<String> print, Stream<@Nullable String> commands) {
+            String effect, String label, String advice, String verb, Stream<@Nullable String> commands) {
         List<String> distinct = commands.filter(Objects::nonNull).distinct().toList();
         if (!distinct.isEmpty()) {
             text.sentences("", effect);
-            detail("warning:", warning);
-            distinct.forEach(print);
+            detail(label, advice);
+            distinct.forEach(command -> text.command(LABEL.formatted(verb), command));
             end("docs/audit.md#printed-commands");
         }
     }
 
-    /** Each abort is a decision of its own, so no two of them form a block. */
-    private void printAbort(String command) {
-        detail("remedy:", Advice.IF_NOT_COMMITTING);
-        text.command(LABEL.formatted("abort:"), command);
+    private void printForInputs(String effect, List<Advice.Step> steps, String label) {
+        text.sentences("", effect);
+        for (Advice.Step step : steps) {
+            detail("remedy:", step.text());
+            if (step.command() != null) {
+                text.command(LABEL.formatted(label), step.command());
+            }
+        }
+        end("docs/operations.md#2-otherwise-skip-it");
     }
 
     private void end(String section) {

@@ -60,10 +60,10 @@ final class InspectTable {
         Set<String> hangingIds =
                 report.hanging() == null ? Set.of() : report.hanging().ids();
         if (report.openTransactions().stream().anyMatch(open -> !hangingIds.contains(open.transaction()))) {
-            out.printf("%nFor each open transaction: %s%n", Advice.BEFORE_ABORT);
+            out.printf("%n%s%n", Advice.UNLESS_HANGING);
         }
         out.printf("%nopen transactions: %d%n", report.openTransactions().size());
-        report.openTransactions().forEach(open -> print(open, hangingIds.contains(open.transaction())));
+        report.openTransactions().forEach(this::print);
         out.printf("%nlosses: %d%n", report.losses().size());
         report.losses().forEach(this::print);
         out.println();
@@ -123,7 +123,7 @@ final class InspectTable {
                 copies + (ledger.offloaded() ? " and in tiered storage" : ""));
     }
 
-    private void print(OpenTransactionReport open, boolean hangs) {
+    private void print(OpenTransactionReport open) {
         out.printf("%s, records from entry %s to %s%n", open.transaction(), open.firstRecord(), open.lastRecord());
         if (open.holdsUpTo() != null) {
             out.printf("    has logged a cumulative acknowledgement up to %s, accepted or refused%n", open.holdsUpTo());
@@ -133,9 +133,6 @@ final class InspectTable {
             String more = held.size() > MAX_POSITIONS ? " and " + (held.size() - MAX_POSITIONS) + " more" : "";
             out.printf(
                     "    holds %s%s%n", String.join(", ", held.subList(0, Math.min(MAX_POSITIONS, held.size()))), more);
-        }
-        if (!hangs) {
-            out.printf("    abort: %s%n", open.abortCommand());
         }
     }
 

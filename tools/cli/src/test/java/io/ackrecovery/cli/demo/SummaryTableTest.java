@@ -36,7 +36,7 @@ class SummaryTableTest {
                         first -> assertThat(first)
                                 .startsWith("          remedy: - If you can restore ledger 11, do that and retry"),
                         second -> assertThat(second).startsWith("                  - If no retry can help, skip"));
-        assertThat(OfflineAdvice.text(remedy)).containsPattern("^If [^.]*\\. Otherwise ");
+        assertThat(OfflineAdvice.text(remedy)).containsPattern("^If [^.]*\\. If no retry can help, ");
     }
 
     @Test

@@ -31,7 +31,12 @@ public record Advice(List<Step> steps) {
                     + " example in Flink, may still do so, and would lose these results. An abort hides its messages, and releases"
                     + " those that it has acknowledged.";
 
-    public static final String IF_NOT_COMMITTING = "If its application will not commit it, abort it.";
+    /** For a tool that reads only logs, and so does not know the age of an open transaction. */
+    public static final String UNLESS_HANGING =
+            "A transaction that does not hang is ended by its client, or at its timeout. The diagnosis of its topic has"
+                    + " its age, and the abort for one that has been open for long.";
+
+    private static final String IF_NOT_COMMITTING = "If its application will not commit it, abort it.";
 
     public static final String BEFORE_DELETE =
             "A deletion cannot be undone. Before you delete a log, check that nothing uses it:"
@@ -283,6 +288,12 @@ public record Advice(List<Step> steps) {
     public static Step toInitialiseCoordinators() {
         return Step.of("Run 'bin/pulsar initialize-transaction-coordinator-metadata' once, with the clusterName as"
                 + " --cluster and the URL of the configuration store as --configuration-store.");
+    }
+
+    /** Takes the place of {@link #toAbort} while a transaction is too young to be suspect. */
+    public static Step forYoungTransaction(String age) {
+        return Step.of("Wait for its client. If it is still open at an age of " + age
+                + ", diagnose again for the command that aborts it.");
     }
 
     /** For a transaction that its client can still commit. {@link #BEFORE_ABORT} must precede it. */

@@ -96,13 +96,7 @@ public final class SkipAdvice {
      * @param read the cautions that precede these steps
      */
     public static Advice around(List<Step> skips, Collection<String> read) {
-        List<String> inputs = skips.stream()
-                .map(SkipAdvice::logOf)
-                .filter(log -> log.kind() == LogKind.PENDING_ACKS)
-                .flatMap(log -> Stream.ofNullable(log.topic()))
-                .distinct()
-                .toList();
-        List<Step> steps = new ArrayList<>(toKeep(inputs));
+        List<Step> steps = new ArrayList<>(toKeep(skips));
         String previous = "";
         for (Step skip : skips) {
             Log log = logOf(skip);
@@ -118,12 +112,23 @@ public final class SkipAdvice {
         if (skips.size() > 1) {
             steps.add(AFTERWARDS);
         }
-        steps.addAll(toRelease(inputs));
+        steps.addAll(toRelease(skips));
         return new Advice(steps);
     }
 
-    /** @param inputs the topics that are known to be read in transactions */
-    public static List<Step> toKeep(List<String> inputs) {
+    /** Only the log of a subscription shows that a topic is an input. */
+    private static List<String> inputs(List<Step> skips) {
+        return skips.stream()
+                .map(SkipAdvice::logOf)
+                .filter(log -> log.kind() == LogKind.PENDING_ACKS)
+                .flatMap(log -> Stream.ofNullable(log.topic()))
+                .distinct()
+                .toList();
+    }
+
+    /** The steps that precede these skips. */
+    public static List<Step> toKeep(List<Step> skips) {
+        List<String> inputs = inputs(skips);
         if (inputs.isEmpty()) {
             return List.of(Step.of(TRIMMED + " For each input topic, run " + quoted(keep(ANY_TOPIC)) + ". " + COST));
         }
@@ -135,7 +140,8 @@ public final class SkipAdvice {
     }
 
     /** Undoes {@link #toKeep}. */
-    public static List<Step> toRelease(List<String> inputs) {
+    public static List<Step> toRelease(List<Step> skips) {
+        List<String> inputs = inputs(skips);
         return inputs.isEmpty()
                 ? List.of(Step.of(RELEASE + ": run " + quoted(release(ANY_TOPIC)) + "."))
                 : forEach(inputs, RELEASE + ".", "Only then, also let it trim this input.", SkipAdvice::release);
