@@ -415,7 +415,7 @@ final class CoordinatorLoadRequest implements LoadRequest {
                         StaleNodes stale = StaleNodes.of(parts);
                         stale.removeFrom(store.usedLedger());
                         Losses losses = stale.removeFrom(stored, found);
-                        store.onLosses(losses);
+                        store.onLosses(found, losses);
                         return new CoordinatorLog(parts, abandoned, losses, firstBatch);
                     }))
                     .thenApply(store::withDecisions);

@@ -6,6 +6,7 @@ import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.DroppedLedgers;
 import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.Positions;
+import io.ackrecovery.log.bookkeeper.StaleNodes;
 import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.log.internal.loss.UsedLedger;
@@ -98,6 +99,7 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
     private final UsedLedger usedLedger;
     private final FirstAppends firstAppends;
     private volatile Losses losses = Losses.NONE;
+    private volatile boolean hadStaleLosses;
     private volatile KeptIds kept = KeptIds.NONE;
     private volatile long highestDecided = -1;
     private long highestAppended = -1;
@@ -147,8 +149,12 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
         return usedLedger;
     }
 
-    void onLosses(Losses stored) {
-        losses = stored;
+    /** @param own those of the stored losses that are not stale */
+    void onLosses(Losses stored, Losses own) {
+        losses = own;
+        if (!own.equals(stored)) {
+            hadStaleLosses = true;
+        }
     }
 
     /** See {@link StoredCommits#readAtEndOf}. */
@@ -392,7 +398,15 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
         Set<TxnId> lost = new TreeSet<>(forgotten.lastRead());
         unfinished.forEach(known -> lost.remove(known.records().get(0).txnId()));
         TransactionCounter counter = new TransactionCounter(ids.last());
-        lost.removeIf(foreign -> !counter.hasAssigned(foreign.leastBits()));
+        boolean hasOnlyStaleLosses = hadStaleLosses && losses.equals(Losses.NONE);
+        List<TxnId> stale = lost.stream()
+                .filter(each -> ForgottenTransactions.isStale(each.leastBits(), counter, hasOnlyStaleLosses))
+                .toList();
+        if (!stale.isEmpty()) {
+            // A later load would take them back, once the counter has reached them.
+            StaleNodes.of(parts).remove("forgotten", () -> forgotten.remove(stale));
+            stale.forEach(lost::remove);
+        }
         tracker.ignore = true;
         // The store deletes this position when the transaction ends.
         lost.forEach(transaction ->

@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.logs;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.store.record.TxnId;
 import java.util.Collection;
 import java.util.List;
@@ -56,6 +57,18 @@ public final class ForgottenTransactions {
         if (lastRead.contains(transaction)) {
             Future<?> unused = remove(List.of(transaction));
         }
+    }
+
+    /**
+     * Whether a stored number, of which the log has no record, cannot be one that this coordinator has forgotten. It has
+     * not assigned the number, or has lost nothing since. A counter that has made no skip shows that only together with
+     * {@code hasOnlyStaleLosses}, because a stock broker passes lost records without moving it.
+     *
+     * @param counter after the replay and its skips
+     * @param hasOnlyStaleLosses whether the log has stored losses, and all of them are of a deleted Pulsar cluster
+     */
+    public static boolean isStale(long number, TransactionCounter counter, boolean hasOnlyStaleLosses) {
+        return !counter.hasAssigned(number) || (hasOnlyStaleLosses && !counter.hasSkippedSince(number));
     }
 
     /** Stores those that belong to this coordinator. They take effect at its next load. */

@@ -2,12 +2,14 @@ package io.ackrecovery.lines;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Coordinators;
+import io.ackrecovery.it.support.HangingResource;
 import io.ackrecovery.it.support.JavaProcess;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RecoveryResource;
@@ -33,6 +35,7 @@ import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.metadata.api.MetadataStore;
 import org.apache.pulsar.metadata.bookkeeper.PulsarMetadataBookieDriver;
+import org.apache.pulsar.transaction.coordinator.exceptions.CoordinatorException.TransactionNotFoundException;
 import org.apache.zookeeper.ZooKeeperMain;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -109,6 +112,7 @@ class DeletedClusterIT {
     void aTransactionTimesOutAfterAMoveAndTheCounterStays() throws Exception {
         deleteAndInitialize(true);
         try (RunningBroker broker = cluster.runWithoutClient(BrokerCluster.OURS, BrokerCluster::serveApi)) {
+            String beforeTheFirstLoad = new HangingResource(broker).look().toString();
             Coordinators coordinators = Coordinators.of(broker.broker());
             broker.client();
             reload(coordinators);
@@ -116,6 +120,7 @@ class DeletedClusterIT {
 
             assertThatAMoveChangesNothing(coordinators);
             assertThat(usedWhileIdle).contains("");
+            assertThat(beforeTheFirstLoad).doesNotContain("may have transactions in doubt");
             catchUp(broker);
             assertThatAMoveChangesNothing(coordinators);
 
@@ -123,6 +128,7 @@ class DeletedClusterIT {
             assertThat(coordinators.begin(0).getLeastSigBits()).isGreaterThan(1L << 33);
             assertThat(text(decision())).contains("COMMIT");
             assertThat(text(KEPT).orElseThrow()).startsWith("1 0:0 0-");
+            assertThat(text(FORGOTTEN)).isEmpty();
         }
     }
 
@@ -203,6 +209,7 @@ class DeletedClusterIT {
         assertThat(after.getLeastSigBits()).isEqualTo(before.getLeastSigBits() + 1);
         await().atMost(Pause.TIMEOUT)
                 .untilAsserted(() -> assertThat(coordinators.unfinished(0)).isEmpty());
+        assertThatThrownBy(() -> coordinators.status(new TxnID(0, 1))).isInstanceOf(TransactionNotFoundException.class);
     }
 
     /** Returns the number of messages with which the topic has passed the ledger ids of the old cluster. */

@@ -195,11 +195,19 @@ public record UnloadedLogs(PulsarService broker, PulsarCalls calls) {
         return metadata.approved(log)
                 .thenCompose(skips -> skips.isEmpty() && losses.equals(Losses.NONE)
                         ? CompletableFuture.completedFuture(Optional.empty())
-                        : metadata.ledgers(log)
-                                .thenApply(ledgers -> Optional.of(new Damage(
-                                        skips,
-                                        losses,
-                                        ledgers.stream().map(each -> each.id()).toList()))));
+                        : ledgers(metadata, log)
+                                .thenApply(listed -> listed.map(ids -> new Damage(skips, losses, ids))));
+    }
+
+    /** Empty if the log does not exist, as with the losses of a deleted Pulsar cluster. */
+    private static CompletableFuture<Optional<List<Long>>> ledgers(StoredMetadata metadata, String log) {
+        return metadata.metaStore()
+                .asyncExists(log)
+                .thenCompose(exists -> exists
+                        ? metadata.ledgers(log)
+                                .thenApply(ledgers -> Optional.of(
+                                        ledgers.stream().map(each -> each.id()).toList()))
+                        : CompletableFuture.completedFuture(Optional.empty()));
     }
 
     /** The transactions that a load of this coordinator would put in doubt. Fails if the log cannot be read to its end. */
