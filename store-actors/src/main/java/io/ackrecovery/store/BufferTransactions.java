@@ -1,6 +1,5 @@
 package io.ackrecovery.store;
 
-import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.store.record.MessageRecord;
@@ -32,7 +31,6 @@ public final class BufferTransactions implements RecordHandler<MessageRecord> {
     private final Map<TxnId, LogPosition> open = new LinkedHashMap<>();
     private final Map<TxnId, LogPosition> aborted = new LinkedHashMap<>();
     private final List<LogGap> gaps = new ArrayList<>();
-    private final List<LogException> skippedFailures = new ArrayList<>();
     private boolean found;
     private long advances;
 
@@ -85,13 +83,6 @@ public final class BufferTransactions implements RecordHandler<MessageRecord> {
     }
 
     @Override
-    public void onFailureSkipped(Throwable failure) {
-        if (failure instanceof LogException skipped && skipped.gap() != null) {
-            skippedFailures.add(skipped);
-        }
-    }
-
-    @Override
     public synchronized void onOvertaken() {
         open.clear();
     }
@@ -99,11 +90,6 @@ public final class BufferTransactions implements RecordHandler<MessageRecord> {
     /** The parts of the topic that were not read. */
     public List<LogGap> gaps() {
         return List.copyOf(gaps);
-    }
-
-    /** The failures whose gaps were skipped. */
-    public List<LogException> skippedFailures() {
-        return List.copyOf(skippedFailures);
     }
 
     /** Whether any message or marker belonged to a transaction. */

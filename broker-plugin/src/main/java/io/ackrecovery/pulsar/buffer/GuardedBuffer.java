@@ -6,6 +6,7 @@ import io.ackrecovery.pulsar.guard.LateMessage;
 import io.ackrecovery.pulsar.logs.GivenUpEntries;
 import io.ackrecovery.pulsar.logs.SkippedSnapshots;
 import io.netty.buffer.ByteBuf;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -66,6 +67,11 @@ final class GuardedBuffer extends SupervisedTransactionBuffer implements Skipped
     @Override
     public boolean canMeetLoss() {
         return losses.readers().canMeetLoss();
+    }
+
+    @Override
+    public List<Long> missingLedgers() {
+        return losses.missing();
     }
 
     /** The broker asks this before it looks for the topic's last message. */

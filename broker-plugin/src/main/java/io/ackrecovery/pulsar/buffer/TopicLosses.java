@@ -2,18 +2,21 @@ package io.ackrecovery.pulsar.buffer;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.ForwardingLog;
+import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.FailureContext;
 import io.ackrecovery.log.bookkeeper.MissingLedgers;
-import io.ackrecovery.log.bookkeeper.Positions;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.bookkeeper.StaleNodes;
 import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.pulsar.compat.StockInternals;
+import io.ackrecovery.pulsar.logs.Topics;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -39,11 +42,14 @@ final class TopicLosses {
     private final Map<String, Losses> recent;
     private final Set<ManagedCursor> watched = ConcurrentHashMap.newKeySet();
     private final LastMessage lastMessage;
+    private final LatestFailure failures = new LatestFailure();
     private volatile Losses losses = Losses.NONE;
     private volatile boolean isLoaded;
 
-    /** See {@link MissingLedgers#ofSnapshot}. */
+    /** See {@link SnapshotGaps#of}. */
     private volatile List<Long> lostLedgers = List.of();
+
+    private volatile List<Long> missing = List.of();
 
     /**
      * Call this in the constructor of the topic.
@@ -68,10 +74,7 @@ final class TopicLosses {
                 : stored.of(ledgers.getName()).thenApply(this::withoutStale).thenAccept(found -> {
                     losses = found;
                     isLoaded = true;
-                    if (!found.gone().isEmpty()) {
-                        recent.put(ledgers.getName(), found);
-                        readers().acknowledgeInAdvance();
-                    }
+                    leadReadersOn();
                 });
     }
 
@@ -79,6 +82,13 @@ final class TopicLosses {
         return BufferProvider.storage(topic)
                 .map(factory -> new StaleNodes(ledgers, factory.getMetaStore()).removeFrom(stored, found))
                 .orElse(found);
+    }
+
+    private void leadReadersOn() {
+        if (!losses.gone().isEmpty()) {
+            recent.put(ledgers.getName(), losses);
+            readers().acknowledgeInAdvance();
+        }
     }
 
     TopicReaders readers() {
@@ -98,10 +108,7 @@ final class TopicLosses {
      * is enough.
      */
     void onSnapshotRead(Position position, AbortedTxnProcessor processor) {
-        lostLedgers = MissingLedgers.ofSnapshot(
-                Positions.fromManagedLedger(position),
-                StockInternals.abortMarkers(processor).stream().map(Position::getLedgerId),
-                ledgers.getLedgersInfo().navigableKeySet());
+        lostLedgers = SnapshotGaps.of(topic, position, StockInternals.abortMarkers(processor));
     }
 
     /**
@@ -128,6 +135,11 @@ final class TopicLosses {
                 && ledgers.getLedgersInfo().lowerKey(ledger) != null;
     }
 
+    /** The ledgers that the replay has reported as missing. */
+    List<Long> missing() {
+        return missing;
+    }
+
     Losses current() {
         return losses;
     }
@@ -138,12 +150,27 @@ final class TopicLosses {
      * @param gaps called by the actor of the replay
      */
     PendingAckLog recordingGaps(PendingAckLog replayed, Supplier<List<LogGap>> gaps) {
-        return new ForwardingLog(replayed) {
+        return new ForwardingLog(failures.observing(replayed)) {
             @Override
             public List<Long> missingLedgers() {
-                Set<Long> missing = new HashSet<>(lostLedgers);
-                lostEnd().ifPresent(missing::add);
-                return MissingLedgers.inReplay(missing, startingPoint().orElseThrow(), Set.of(), losses);
+                Set<Long> lost = new HashSet<>(lostLedgers);
+                lostEnd().ifPresent(lost::add);
+                missing = MissingLedgers.inReplay(lost, startingPoint().orElseThrow(), Set.of(), losses);
+                return missing;
+            }
+
+            /** A skip that is stored already, perhaps by an earlier release, keeps the meaning that it had. */
+            @Override
+            public CompletionStage<Void> approve(ApprovedGaps skips) {
+                Optional<LogException> decided = failures.get()
+                        .filter(failure -> skips.covers(ApprovedGaps.of(failure))
+                                && !approved().covers(ApprovedGaps.of(failure)));
+                // First, because after a crash the approval alone would look like such a skip.
+                return Stages.classified(
+                        Stages.call(() -> decided.map(TopicLosses.this::giveUp).orElseGet(() -> completedFuture(null)))
+                                .thenCompose(given -> super.approve(skips))
+                                .thenRun(TopicLosses.this::leadReadersOn),
+                        FailureContext.of(name(), "store its skip"));
             }
 
             @Override
@@ -157,6 +184,16 @@ final class TopicLosses {
                         FailureContext.of(name(), "store its gaps"));
             }
         };
+    }
+
+    /** Stores those entries of a skipped gap that are proven lost. */
+    private CompletableFuture<Void> giveUp(LogException skipped) {
+        BitSet gone = Topics.effectOfSkip(topic, skipped).gone(skipped);
+        long ledger = skipped.gap().first().ledgerId();
+        return gone.isEmpty()
+                ? completedFuture(null)
+                : stored.update(ledgers.getName(), latest -> latest.withGone(ledger, gone))
+                        .thenAccept(changed -> losses = changed);
     }
 
     private CompletableFuture<Void> store(LogPosition start, List<LogGap> skipped) {

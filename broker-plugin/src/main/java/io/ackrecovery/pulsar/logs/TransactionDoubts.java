@@ -12,6 +12,7 @@ import io.ackrecovery.supervisor.status.LossPreview.Affected;
 import io.ackrecovery.supervisor.status.LossPreview.Effect;
 import io.ackrecovery.supervisor.status.LossPreviews;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,10 +29,12 @@ import org.apache.pekko.actor.typed.ActorRef;
  *
  * @param pendingAcks previews for pending-ack logs
  * @param mayHeal whether the gap of a log is unavailable rather than lost
+ * @param onConsumers see {@link SkipNotes}
  */
 public record TransactionDoubts(
         LossPreviews pendingAcks,
         Predicate<String> mayHeal,
+        Function<String, Optional<SkipEffect.Note>> onConsumers,
         CleanUp cleanUp,
         ActorRef<BrokerLogs.Command> logs,
         Duration answerTimeout)
@@ -47,9 +50,6 @@ public record TransactionDoubts(
     private static final String COORDINATOR =
             "New transactions get numbers above all that the lost records can have used."
                     + " Those that only topics or subscriptions still know appear in pulsar-admin ack-recovery find-hanging.";
-
-    private static final String BUFFER =
-            "Only the state of transactions is recovered: messages in the gap are lost for all subscriptions, with or without a skip.";
 
     private static final LossPreview SNAPSHOT = new LossPreview(
             new Gap("snapshot", Gap.UNKNOWN),
@@ -98,18 +98,23 @@ public record TransactionDoubts(
 
     private List<String> notes(String id) {
         LogKind kind = LogKind.of(id);
-        return Stream.concat(
-                        Advice.beforeSkip(kind, mayHeal.test(id), cleanUp).stream(),
-                        Stream.of(
-                                KEPT,
-                                LossPreview.UNKNOWN_TRANSACTIONS,
-                                kind == LogKind.COORDINATOR ? COORDINATOR : BUFFER))
-                .toList();
+        List<String> notes = new ArrayList<>(Advice.beforeSkip(kind, mayHeal.test(id), cleanUp));
+        onConsumers.apply(id).ifPresent(note -> notes.add(note.text()));
+        notes.addAll(List.of(KEPT, LossPreview.UNKNOWN_TRANSACTIONS));
+        if (kind == LogKind.COORDINATOR) {
+            notes.add(COORDINATOR);
+        }
+        return notes;
     }
 
     private List<LossPreview.Caution> cautions(String id) {
-        return Caution.of(new Caution.Skip(LogKind.of(id), mayHeal.test(id), cleanUp)).stream()
-                .map(caution -> new LossPreview.Caution(caution.line(), caution.lasts()))
+        return Stream.concat(
+                        Caution.of(new Caution.Skip(LogKind.of(id), mayHeal.test(id), cleanUp)).stream()
+                                .map(caution -> new LossPreview.Caution(caution.line(), caution.lasts())),
+                        // As a lasting caution, the result of the skip repeats it.
+                        onConsumers.apply(id).stream()
+                                .filter(note -> !note.consumersGoOn())
+                                .map(note -> new LossPreview.Caution(note.text(), true)))
                 .toList();
     }
 

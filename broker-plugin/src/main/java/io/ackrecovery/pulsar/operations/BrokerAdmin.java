@@ -14,6 +14,7 @@ import io.ackrecovery.pulsar.brokers.WebLink;
 import io.ackrecovery.pulsar.logs.CleanUps;
 import io.ackrecovery.pulsar.logs.LastSteps;
 import io.ackrecovery.pulsar.logs.ReloadingRecoveries;
+import io.ackrecovery.pulsar.logs.SkipNotes;
 import io.ackrecovery.pulsar.logs.TopicLog;
 import io.ackrecovery.pulsar.logs.TransactionDoubts;
 import io.ackrecovery.pulsar.operations.diagnose.BrokerDiagnoses;
@@ -147,6 +148,7 @@ final class BrokerAdmin {
                         RELOADS,
                         replay.system().executionContext()),
                 losses::mayHeal,
+                new SkipNotes(replay.broker().getBrokerService(), losses)::of,
                 CleanUps.of(replay.broker()),
                 replay.logs(),
                 replay.settings().admin().answerTimeout());

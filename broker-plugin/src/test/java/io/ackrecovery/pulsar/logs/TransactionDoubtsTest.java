@@ -82,7 +82,8 @@ class TransactionDoubtsTest {
                         .onMessage(call.<BrokerLogs.ToLog>getArgument(0).message()))
                 .when(logs)
                 .tell(any());
-        return new TransactionDoubts(gaps, any -> true, CleanUp.KEEPS, logs, Duration.ofMinutes(1))
+        return new TransactionDoubts(
+                        gaps, any -> true, any -> Optional.empty(), CleanUp.KEEPS, logs, Duration.ofMinutes(1))
                 .of(log)
                 .toCompletableFuture()
                 .join()

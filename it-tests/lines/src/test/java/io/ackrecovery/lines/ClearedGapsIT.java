@@ -252,7 +252,7 @@ class ClearedGapsIT {
         if (place == Place.ALL) {
             broker.client().produce(topic, 100, 1);
         }
-        // Consumers stop at the gap. DiagnoseIT runs the printed step, which keeps the later messages.
+        // A backlog would keep the skipped ledgers from being trimmed.
         admin().topics().resetCursor(topic, TransactionClient.SUBSCRIPTION, MessageId.latest);
     }
 

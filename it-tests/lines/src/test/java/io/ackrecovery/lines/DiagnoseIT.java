@@ -264,7 +264,7 @@ class DiagnoseIT {
     }
 
     @Test
-    void aLostLedgerOfTheTopicStopsItsRecoveryThenLeavesADoubtAndAGap() throws Exception {
+    void aLostLedgerOfTheTopicStopsItsRecoveryThenLeavesADoubt() throws Exception {
         String topic = SECOND + "gap";
         client.subscribe(topic).close();
         Transaction transaction = client.begin();
@@ -277,6 +277,21 @@ class DiagnoseIT {
 
         paste(await(topic, "recovery_stopped"), " skip ");
         paste(await(topic, "transaction_in_doubt"), "--commit");
+
+        assertThat(delivered(topic))
+                .isEqualTo(Stream.concat(range(0, 10).stream(), range(20, 25).stream())
+                        .toList());
+    }
+
+    @Test
+    void aLostLedgerThatNoRecoveryReadsStopsItsConsumers() throws Exception {
+        String topic = SECOND + "plain-gap";
+        client.subscribe(topic).close();
+        client.produce(topic, 25);
+        long lost = second.ledgersOf(topic).get(1);
+        second.broker().getBookKeeperClient().deleteLedger(lost);
+        reload(topic);
+
         try (Consumer<Integer> consumer = client.subscribe(topic)) {
             List<Message<Integer>> readable = TransactionClient.receive(consumer, 10);
             assertThat(readable).extracting(Message::getValue).isEqualTo(range(0, 10));

@@ -82,7 +82,6 @@ class InstalledRepairIT {
                     .containsExactly(1, 2);
 
             paste("diagnose", " skip ");
-            paste("diagnose " + OUTPUT, " reset-cursor ");
         }
     }
 

@@ -74,7 +74,6 @@ class OxiaIT {
                     recovery.await("stopped");
                     assertThat(recovery.skipAll()).as(log.name()).hasSize(1);
                 }
-                moveConsumersPastTheGap(broker, LostLedger.TOPIC.topic());
             }
             try (RunningBroker restarted = cluster.run(BrokerCluster.OURS, OxiaIT::configure)) {
                 assertThat(delivered(restarted, LostLedger.SUBSCRIPTION.topic()))
@@ -85,18 +84,6 @@ class OxiaIT {
                 Coordinators.of(restarted.broker()).loadEventually(0);
                 TransactionClient.commit(restarted.client().begin());
             }
-        }
-    }
-
-    private void moveConsumersPastTheGap(RunningBroker broker, String topic) throws Exception {
-        try (TransactionClient client = new TransactionClient(broker.broker())) {
-            client.subscribe(topic);
-            JsonNode finding = new DiagnosisResource(broker).ofTopic(topic, "messages_lost", " reset-cursor ");
-            new OperatorShell(folder, broker.broker().getWebServiceAddress())
-                    .paste(DiagnosisResource.commands(finding).stream()
-                            .filter(command -> command.contains(" reset-cursor "))
-                            .findFirst()
-                            .orElseThrow());
         }
     }
 

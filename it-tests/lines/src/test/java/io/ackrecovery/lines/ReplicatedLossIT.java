@@ -9,6 +9,7 @@ import io.ackrecovery.it.support.OperatorShell;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RepairResource;
 import io.ackrecovery.it.support.RunningBroker;
+import io.ackrecovery.it.support.TransactionClient;
 import io.ackrecovery.log.bookkeeper.BookieDisk;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -19,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
+import org.apache.pulsar.client.api.transaction.Transaction;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -125,6 +127,41 @@ class ReplicatedLossIT {
         try (Consumer<Integer> there = standby.subscribe(topic)) {
             assertThat(acknowledge(there, 10)).isEqualTo(range(0, 10));
             assertThat(acknowledge(there, 5)).isEqualTo(range(20, 25));
+        }
+    }
+
+    @Test
+    void aSkipMovesNoSubscriptionOfAReplicatedTopic() throws Exception {
+        String topic = standby.createTopic("skipped");
+        primary.client().subscribe(topic).close();
+        primary.loaded(topic).getPersistentReplicator("standby").terminate().get();
+        Transaction transaction = primary.client().begin();
+        primary.client().produce(topic, transaction, 0, 25);
+        TransactionClient.commit(transaction);
+        delete(topic, primary.ledgersOf(topic).get(1));
+        JsonNode stopped = diagnosis.ofTopic(topic, "recovery_stopped");
+        String skip = commands(stopped).stream()
+                .filter(command -> command.contains(" skip "))
+                .findFirst()
+                .orElseThrow();
+
+        assertThat(shell.paste(skip)).containsIgnoringWhitespaces("does not move the subscriptions");
+
+        try (Consumer<Integer> there = standby.subscribe(topic)) {
+            assertThat(acknowledge(there, 10)).isEqualTo(range(0, 10));
+            Pause.until(() -> primary.loaded(topic)
+                            .getManagedLedger()
+                            .openCursor("pulsar.repl.standby")
+                            .getMarkDeletedPosition()
+                            .getEntryId()
+                    == 9);
+            paste(diagnosis.ofTopic(topic, "messages_lost", "Replicator pulsar.repl.standby"));
+            assertThat(acknowledge(there, 5)).isEqualTo(range(20, 25));
+        }
+        try (Consumer<Integer> consumer = primary.client().subscribe(topic)) {
+            assertThat(acknowledge(consumer, 10)).isEqualTo(range(0, 10));
+            paste(diagnosis.ofTopic(topic, "messages_lost", "reset-cursor"));
+            assertThat(acknowledge(consumer, 5)).isEqualTo(range(20, 25));
         }
     }
 

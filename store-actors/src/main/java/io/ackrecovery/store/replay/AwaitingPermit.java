@@ -51,7 +51,6 @@ class AwaitingPermit extends ReplayPhase {
         if (begin.skipLoss() && replay.canSkip()) {
             SkippableLoss lost = replay.skip();
             lost.parts().forEach(part -> setup.records().onSkipped(part, lost.mayReturn()));
-            setup.records().onFailureSkipped(replay.failure());
             setup.report(new RecoveryReport.Skipped(setup.id(), begin.attempt(), lost.describe()));
         }
         replay.clearSkippable();

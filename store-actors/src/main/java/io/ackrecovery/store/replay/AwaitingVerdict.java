@@ -19,7 +19,7 @@ final class AwaitingVerdict extends AwaitingPermit {
 
     static Behavior<Message> enter(Setup setup, Replay replay, int attempt, Throwable cause) {
         setup.cancelDeadlines();
-        replay.attemptFailed(cause);
+        replay.attemptFailed();
         if (cause instanceof LogFenced || cause instanceof LogClosed) {
             replay.slot().close();
         }

@@ -87,9 +87,6 @@ public interface RecordHandler<R> {
         onSkipped(gap);
     }
 
-    /** Follows the calls of {@link #onSkipped} for a failed attempt, with its failure. The log has not stored the skip yet. */
-    default void onFailureSkipped(Throwable failure) {}
-
     /**
      * Only for tools that read a running broker's log: the broker has trimmed all applied records, and perhaps later
      * ones that were not read. The replay goes on where the log begins now, so forget what those records have left open.

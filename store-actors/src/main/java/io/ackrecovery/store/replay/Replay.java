@@ -47,7 +47,6 @@ final class Replay {
     private int yields;
     private boolean progressed;
     private boolean keepsLogOpen;
-    private Throwable failure;
     private SkippableLoss skippable;
 
     /** What the latest failed read has found unavailable; null if that is not known. */
@@ -218,13 +217,7 @@ final class Replay {
         keepLogOpen();
     }
 
-    /** Of the last failed attempt; null before the first. */
-    Throwable failure() {
-        return failure;
-    }
-
-    void attemptFailed(Throwable cause) {
-        failure = cause;
+    void attemptFailed() {
         attemptsWithoutProgress = progressed || keepsLogOpen ? 0 : attemptsWithoutProgress + 1;
         suspectEntry.attemptFailed(progressed);
     }
