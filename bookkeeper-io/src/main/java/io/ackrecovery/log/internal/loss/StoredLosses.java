@@ -5,13 +5,16 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.internal.writes.ConditionalWrites;
+import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.apache.pulsar.metadata.api.GetResult;
 import org.apache.pulsar.metadata.api.MetadataStore;
 
@@ -39,6 +42,14 @@ public record StoredLosses(MetadataStore store) {
                         .thenCompose(any -> any
                                 ? store.get(path(managedLedger)).thenApply(StoredLosses::parse)
                                 : completedFuture(Losses.NONE)));
+    }
+
+    /** The managed ledgers that have losses. The store caches this list. Fails with the store's own exceptions. */
+    public CompletableFuture<Set<String>> managedLedgers() {
+        return store.getChildren(ROOT)
+                .thenApply(names -> names.stream()
+                        .map(name -> URLDecoder.decode(name, StandardCharsets.UTF_8))
+                        .collect(Collectors.toUnmodifiableSet()));
     }
 
     /** Like {@link #of}, without a cache. */

@@ -80,7 +80,13 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
         FailedLoads loads = new FailedLoads(watch.loads());
         RecentSkips skips = new RecentSkips(clock, skippedAt);
         local = new LocalFacts(
-                broker, node, unfinished, new TransactionLookup(broker, settings, node.previews(), thread), loads);
+                broker,
+                node,
+                unfinished,
+                new TransactionLookup(broker, settings, node.previews(), thread),
+                loads,
+                Ticker.system(),
+                thread);
         summary =
                 new LocalSummary(broker, node, unfinished, lastCheck, ready -> skips.any(settings, ready), own, thread);
         connections = StuckConnections.of(

@@ -102,6 +102,7 @@ record BrokerFacts(
      * @param old the transactions that the coordinators of this broker have had open for long
      * @param hasSkipped whether a recent skip in this broker outdates the periodic checks of all
      * @param cautions the lasting ones of the hanging transactions
+     * @param held null from a broker of 2.0.0, which also looks only at cursors for which a consumer waits
      */
     record Transactions(
             int readyCoordinators,
@@ -110,7 +111,8 @@ record BrokerFacts(
             Sample old,
             List<HangingReport.NotKnown> notKnown,
             boolean hasSkipped,
-            List<String> cautions) {
+            List<String> cautions,
+            @Nullable HeldTopics held) {
 
         static final Transactions NONE = new Transactions(0, false, Sample.NONE, Sample.NONE, List.of());
 
@@ -120,7 +122,7 @@ record BrokerFacts(
         }
 
         Transactions(int ready, boolean isChecked, Sample hanging, Sample old, List<HangingReport.NotKnown> notKnown) {
-            this(ready, isChecked, hanging, old, notKnown, false, List.of());
+            this(ready, isChecked, hanging, old, notKnown, false, List.of(), HeldTopics.NONE);
         }
     }
 

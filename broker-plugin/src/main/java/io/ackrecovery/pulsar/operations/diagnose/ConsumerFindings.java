@@ -4,11 +4,36 @@ import io.ackrecovery.operations.advice.TopicAdvice;
 import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.Subscription;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The findings about a recovered subscription that delivers nothing, or that refuses transactions. */
 record ConsumerFindings(Observations seen) {
 
-    Optional<Draft> delivery(TopicFacts partition, Subscription subscription, List<String> omitted) {
+    static final String UNTRIED =
+            "the next entries of some subscriptions, at a broker's limit of reads; name a partition or a subscription";
+
+    /** A subscription that will stop later can have another problem now. A missing consumer is not worth naming then. */
+    List<Draft> delivery(TopicFacts partition, Subscription subscription, List<String> omitted) {
+        TopicFacts.Unreadable entry = subscription.unreadable();
+        TopicFacts.Consumers consumers = subscription.consumers();
+        // Any other failure counts only if the subscription has not moved between the looks.
+        if (entry == null || !(entry.ahead() || entry.isProven() || consumers.ready() == 0)) {
+            return now(partition, subscription, omitted).stream().toList();
+        }
+        Draft unreadable = unreadable(partition, subscription, entry);
+        if (entry.ahead() && consumers.connected() > 0) {
+            return Stream.concat(Stream.of(unreadable), now(partition, subscription, omitted).stream())
+                    .toList();
+        }
+        return List.of(unreadable.since(consumers.lastDelivery() == 0 ? null : consumers.lastDelivery()));
+    }
+
+    private Draft unreadable(TopicFacts partition, Subscription subscription, TopicFacts.Unreadable entry) {
+        return new CursorFindings(new StorageFacts.StuckCursor(partition.topic(), subscription.name(), entry))
+                .inTopic(seen);
+    }
+
+    private Optional<Draft> now(TopicFacts partition, Subscription subscription, List<String> omitted) {
         String subject = "Subscription " + subscription.name();
         if (!subscription.recovered()) {
             return Optional.of(new Draft(
@@ -57,26 +82,23 @@ record ConsumerFindings(Observations seen) {
             return Optional.empty();
         }
         if (subscription.untried()) {
-            omitted.add("the next entries of waiting subscriptions after " + EntryReads.MAX_READS
-                    + " reads on a broker; name a partition or a subscription");
+            omitted.add(UNTRIED);
             return Optional.empty();
         }
-        if (subscription.unreadable() == null
-                && partition.damage(TopicDamage.Kind.COMPACTED).isPresent()) {
+        TopicFacts.Unreadable entry = subscription.unreadable();
+        if (entry != null) {
+            // A read of several entries fails as a whole, so a gap that lies ahead can stop it too.
+            return entry.ahead() ? Optional.empty() : Optional.of(unreadable(partition, subscription, entry));
+        }
+        if (partition.damage(TopicDamage.Kind.COMPACTED).isPresent()) {
             return Optional.empty();
         }
-        return Optional.of(
-                subscription.unreadable() != null
-                        ? new CursorFindings(new StorageFacts.StuckCursor(
-                                        partition.topic(), subscription.name(), subscription.unreadable()))
-                                .inTopic(seen)
-                        : new Draft(
-                                        Cause.NOT_DISPATCHED,
-                                        subject
-                                                + " has a consumer with permits, but Pulsar has sent nothing for a second.")
-                                .detail("The cause is not known. Its next entry can be read.")
-                                .step(new TopicFindings(seen).advice(partition).forNoDispatch())
-                                .step(TopicAdvice.toRestartDispatch(partition.topic())));
+        return Optional.of(new Draft(
+                        Cause.NOT_DISPATCHED,
+                        subject + " has a consumer with permits, but Pulsar has sent nothing for a second.")
+                .detail("The cause is not known. Its next entry can be read.")
+                .step(new TopicFindings(seen).advice(partition).forNoDispatch())
+                .step(TopicAdvice.toRestartDispatch(partition.topic())));
     }
 
     static Draft sharedLog(TopicFacts partition, Subscription refused) {

@@ -44,6 +44,18 @@ record Coverage(Observations seen) {
             lines.add("Not checked: the compacted ledgers after the first " + LocalFacts.MAX_CHECKED
                     + " partitions of a broker. Name a partition.");
         }
+        loaded.stream()
+                .filter(each -> each.stopsNew() != null)
+                .limit(MAX_LISTED)
+                .forEach(each -> lines.add(
+                        "A new subscription of " + each.topic() + " that starts at or before entry " + each.stopsNew()
+                                + " will stop, because that entry cannot be read. diagnose then prints its steps."));
+        lines.add(
+                "Not checked: the entries after each subscription's next one, except for known gaps, and for deletions"
+                        + " among " + TopicGaps.MAX_LEDGERS + " ledgers"
+                        + (seen.partitions().size() > LocalFacts.MAX_CHECKED
+                                ? " in each of the first " + LocalFacts.MAX_CHECKED + " partitions of a broker."
+                                : "."));
         seen.snapshotScan().notExamined().forEach(clause -> lines.add("Not checked: " + clause + "."));
         lines.add(
                 "Not checked: producers, delayed messages, entry filters, and single keys of Key_Shared subscriptions.");

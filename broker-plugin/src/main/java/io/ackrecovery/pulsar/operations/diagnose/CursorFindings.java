@@ -7,7 +7,7 @@ import io.ackrecovery.operations.advice.CursorAdvice.Role;
 import io.ackrecovery.operations.advice.TopicAdvice;
 import io.ackrecovery.operations.bookies.CopyFacts;
 
-/** The finding about a subscription, reader or replicator whose next entry cannot be read. */
+/** The finding about a subscription, reader or replicator that needs an entry that cannot be read. */
 record CursorFindings(StorageFacts.StuckCursor cursor) {
     /** Another Pulsar cluster can still deliver the messages of a replicated subscription. */
     Cause cause() {
@@ -19,7 +19,11 @@ record CursorFindings(StorageFacts.StuckCursor cursor) {
     }
 
     String effect() {
-        return cursor.entry().role() == Role.REPLICATOR ? "The replication of {} is blocked." : cause().effect;
+        boolean isAhead = cursor.entry().ahead();
+        if (cursor.entry().role() == Role.REPLICATOR) {
+            return isAhead ? "The replication of {} will be blocked." : "The replication of {} is blocked.";
+        }
+        return isAhead ? "Consumers of {} will be blocked." : cause().effect;
     }
 
     String summary() {
@@ -34,7 +38,8 @@ record CursorFindings(StorageFacts.StuckCursor cursor) {
                 ? "is lost."
                 : "this Pulsar cluster no longer has.";
         String state = entry.lost() ? loss : "cannot be read now.";
-        return subject + cursor.name() + " stands at entry " + entry.entry() + " of the topic's ledger "
+        return subject + cursor.name() + (entry.ahead() ? " will stop" : " stands") + " at entry " + entry.entry()
+                + " of the topic's ledger "
                 + entry.ledger() + ", which "
                 + (entry.tieredStorage() == null ? state : "cannot be read from " + entry.tieredStorage() + ".");
     }

@@ -120,7 +120,7 @@ record Explainer(Observations seen, long now) {
                 if (!isRecovering(partition, each.name())) {
                     new ConsumerFindings(seen)
                             .delivery(partition, each, omitted)
-                            .ifPresent(draft -> found.add(
+                            .forEach(draft -> found.add(
                                     draft.in(partition.topic(), each.backlog()).subscription(each.name())));
                 }
             }

@@ -2,12 +2,16 @@ package io.ackrecovery.pulsar.operations.diagnose;
 
 import com.google.common.collect.Range;
 import io.ackrecovery.admin.SubscriptionNames;
+import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.operations.advice.CursorAdvice.Role;
 import io.ackrecovery.pulsar.compat.StockInternals;
+import io.ackrecovery.pulsar.logs.GivenUpEntries;
 import io.ackrecovery.pulsar.logs.OpenTransactions;
 import io.ackrecovery.pulsar.logs.RefusedSubscriptions;
 import io.ackrecovery.pulsar.logs.SubscriptionName;
 import io.ackrecovery.pulsar.logs.TxnIds;
+import io.ackrecovery.pulsar.operations.diagnose.HeldTopics.Open;
+import io.ackrecovery.pulsar.operations.diagnose.HeldTopics.Place;
 import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.Hold;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -18,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.mledger.ManagedCursor;
+import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.PositionFactory;
 import org.apache.commons.lang3.tuple.Pair;
@@ -42,6 +47,9 @@ record LoadedTopic(PersistentTopic topic) {
 
     /** The limit of reported transactions per log. Later transactions appear when the earlier ones have ended. */
     private static final int HOLDS_PER_LOG = 5;
+
+    /** The same for the Pulsar cluster. Transactions that cannot end soon become the oldest. */
+    private static final int OPEN_PER_LOG = 100;
 
     /** The named subscription, or else all subscriptions that applications use. */
     List<PersistentSubscription> subscriptions(@Nullable String only) {
@@ -116,7 +124,21 @@ record LoadedTopic(PersistentTopic topic) {
         return holds;
     }
 
+    /** The oldest open transactions of the topic and of each subscription. */
+    Stream<Open> openTransactions() {
+        return Stream.concat(
+                OpenTransactions.in(topic, OPEN_PER_LOG).keySet().stream()
+                        .map(id -> new Open(TxnIds.fromPulsar(id), new Place(topic.getName(), null))),
+                topic.getSubscriptions().values().stream()
+                        .flatMap(each -> heldAcknowledgements(each, OPEN_PER_LOG).stream())
+                        .map(hold -> new Open(hold.transaction(), new Place(hold.topic(), hold.subscription()))));
+    }
+
     List<Hold> heldAcknowledgements(PersistentSubscription subscription) {
+        return heldAcknowledgements(subscription, HOLDS_PER_LOG);
+    }
+
+    private List<Hold> heldAcknowledgements(PersistentSubscription subscription, int max) {
         List<Hold> holds = new ArrayList<>();
         if (subscription.getPendingAckHandle() instanceof PendingAckHandleImpl handle
                 && handle.checkIfReady()
@@ -132,7 +154,7 @@ record LoadedTopic(PersistentTopic topic) {
                         last.toString(),
                         entries(subscription.getCursor().getMarkDeletedPosition(), last)));
             }
-            OpenTransactions.oldest(StockInternals.individualAcks(handle), HOLDS_PER_LOG)
+            OpenTransactions.oldest(StockInternals.individualAcks(handle), max)
                     .forEach((id, acknowledged) -> holds.add(hold(id, subscription, null, acknowledged.size())));
         }
         return holds;
@@ -143,8 +165,9 @@ record LoadedTopic(PersistentTopic topic) {
                 TxnIds.fromPulsar(id), topic.getName(), subscription.getName(), position, entries, null, false, false);
     }
 
-    CompletableFuture<TopicFacts.Subscription> delivery(PersistentSubscription subscription, EntryReads reads) {
-
+    /** @param omitted receives a clause if it stays unknown whether the subscription can read on */
+    CompletableFuture<TopicFacts.Subscription> delivery(
+            PersistentSubscription subscription, TopicGaps gaps, EntryReads reads, List<String> omitted) {
         Position read = before(subscription.getCursor().getReadPosition());
         TopicFacts.Consumers consumers = consumers(subscription);
         long backlog = backlogOf(subscription);
@@ -153,49 +176,126 @@ record LoadedTopic(PersistentTopic topic) {
                 + subscription.getConsumers().stream()
                         .mapToLong(Consumer::getMsgOutCounter)
                         .sum();
-        Optional<WaitingCursor> waiting = waiting(subscription);
-        boolean untried =
-                waiting.isPresent() && reads.isBeyondLimit(waiting.get().awaited());
-        CompletableFuture<Optional<TopicFacts.Unreadable>> next = waiting.map(cursor -> cursor.unreadable(reads))
-                .orElse(CompletableFuture.completedFuture(Optional.empty()));
-        return next.thenApply(failure -> new TopicFacts.Subscription(
-                subscription.getName(),
-                isRecovered(subscription),
-                consumers,
-                backlog,
-                unread,
-                progress,
-                failure.orElse(null),
-                untried,
-                RefusedSubscriptions.ownerOfLog(subscription)
-                        .map(SubscriptionName::toString)
-                        .orElse(null)));
+        TopicCursor cursor = cursor(subscription);
+        boolean isRecovered = isRecovered(subscription);
+        return (isRecovered
+                        ? look(cursor, gaps, reads, omitted)
+                        : CompletableFuture.completedFuture(TopicCursor.Look.CLEAR))
+                .thenApply(look -> new TopicFacts.Subscription(
+                        subscription.getName(),
+                        isRecovered,
+                        consumers,
+                        backlog,
+                        unread,
+                        progress,
+                        look.unreadable(),
+                        look.equals(TopicCursor.Look.UNTRIED),
+                        RefusedSubscriptions.ownerOfLog(subscription)
+                                .map(SubscriptionName::toString)
+                                .orElse(null)));
     }
 
-    Stream<WaitingCursor> waitingCursors() {
+    CompletableFuture<List<StorageFacts.StuckCursor>> stuckReplicators(
+            TopicGaps gaps, EntryReads reads, List<String> omitted) {
+        List<CompletableFuture<Optional<StorageFacts.StuckCursor>>> looks = replicators()
+                .map(each -> look(each, gaps, reads, omitted).thenApply(each::stuck))
+                .toList();
+        return Stages.forEach(looks, looks.size(), each -> each)
+                .thenApply(found -> found.stream().flatMap(Optional::stream).toList());
+    }
+
+    /** A slow read counts as a failure only while a consumer waits for that entry, and gets nothing either. */
+    private CompletableFuture<TopicCursor.Look> look(
+            TopicCursor cursor, TopicGaps gaps, EntryReads reads, List<String> omitted) {
+        if (!isRecovered() || !cursor.hasBacklog()) {
+            return CompletableFuture.completedFuture(TopicCursor.Look.CLEAR);
+        }
+        return cursor.look(gaps, reads).thenApply(look -> {
+            TopicFacts.Unreadable entry = look.unreadable();
+            if (look.equals(TopicCursor.Look.UNTRIED)) {
+                omitted.add(ConsumerFindings.UNTRIED);
+            } else if (entry != null && look.isSlow() && (entry.ahead() || !cursor.isAwaited())) {
+                omitted.add("whether " + cursor.name() + " can read entry " + entry.ledger() + ":" + entry.entry()
+                        + ": " + look.doubt());
+                return TopicCursor.Look.CLEAR;
+            }
+            return look;
+        });
+    }
+
+    /** The beginning of the last gap that would stop a subscription that is created now, at the earliest position. */
+    CompletableFuture<Optional<Position>> obstacleToNewSubscription(TopicGaps gaps, EntryReads reads) {
+        ManagedLedger log = topic.getManagedLedger();
+        boolean passesGone = topic.getTransactionBuffer() instanceof GivenUpEntries && !topic.isReplicated();
+        List<CompletableFuture<Optional<Position>>> probes = gaps
+                .from(
+                        PositionFactory.EARLIEST,
+                        gone -> passesGone,
+                        entry -> log.getLedgersInfo().containsKey(entry.getLedgerId()))
+                .stream()
+                .map(entry -> reads.probe(log, entry)
+                        .thenApply(outcome -> Optional.of(entry)
+                                .filter(any -> outcome instanceof EntryReads.Failure failure
+                                        && !failure.isSlow()
+                                        && !failure.isSkippedBy(log)
+                                        && log.getLedgersInfo().containsKey(entry.getLedgerId()))))
+                .toList();
+        return Stages.forEach(probes, probes.size(), each -> each)
+                .thenApply(all -> all.stream().flatMap(Optional::stream).max(Comparator.naturalOrder()));
+    }
+
+    /** The ledger from which its subscriptions need the topic. */
+    long firstNeededLedger() {
+        return subscriptions(null).stream()
+                .mapToLong(each -> each.getCursor().getMarkDeletedPosition().getLedgerId())
+                .min()
+                .orElse(0);
+    }
+
+    /** Those of the recovered subscriptions, and of the replicators. */
+    Stream<TopicCursor> cursors() {
         return Stream.concat(
-                subscriptions(null).stream().flatMap(each -> waiting(each).stream()), waitingReplicators());
+                subscriptions(null).stream().filter(LoadedTopic::isRecovered).map(this::cursor), replicators());
     }
 
-    Stream<WaitingCursor> waitingReplicators() {
+    private Stream<TopicCursor> replicators() {
         return topic.getReplicators().values().stream()
                 .filter(PersistentReplicator.class::isInstance)
                 .map(each -> ((PersistentReplicator) each).getCursor())
-                .flatMap(cursor -> waiting(cursor.getName(), Role.REPLICATOR, cursor).stream());
+                .map(cursor -> {
+                    Position next = cursor.getReadPosition();
+                    return new TopicCursor(
+                            topic, cursor.getName(), Role.REPLICATOR, cursor, next, next, canDeliver(next));
+                });
     }
 
-    private Optional<WaitingCursor> waiting(PersistentSubscription subscription) {
+    private TopicCursor cursor(PersistentSubscription subscription) {
         ManagedCursor cursor = subscription.getCursor();
         Role durable = subscription.isReplicated() ? Role.REPLICATED_SUBSCRIPTION : Role.SUBSCRIPTION;
-        return waiting(subscription.getName(), cursor.isDurable() ? durable : Role.READER, cursor)
-                .filter(any -> consumers(subscription).ready() > 0);
+        List<Consumer> connected = List.copyOf(subscription.getConsumers());
+        Position read = cursor.getReadPosition();
+        // Pulsar rewinds the cursor for its first consumer.
+        Position start = connected.isEmpty() ? after(cursor.getMarkDeletedPosition()) : read;
+        PersistentSubscription compactor = topic.getSubscription(Compactor.COMPACTION_SUBSCRIPTION);
+        if (compactor != null && connected.stream().anyMatch(Consumer::readCompacted)) {
+            start = Collections.max(List.of(start, after(compactor.getCursor().getMarkDeletedPosition())));
+        }
+        return new TopicCursor(
+                topic,
+                subscription.getName(),
+                cursor.isDurable() ? durable : Role.READER,
+                cursor,
+                read,
+                start,
+                canDeliver(start) && consumers(subscription).ready() > 0);
     }
 
-    private Optional<WaitingCursor> waiting(String name, Role role, ManagedCursor cursor) {
-        Position next = cursor.getReadPosition();
-        return entries(before(next), lastDeliverable()) > 0
-                ? Optional.of(new WaitingCursor(topic, name, role, cursor, next))
-                : Optional.empty();
+    private static Position after(Position position) {
+        return PositionFactory.create(position.getLedgerId(), position.getEntryId() + 1);
+    }
+
+    private boolean canDeliver(Position next) {
+        return entries(before(next), lastDeliverable()) > 0;
     }
 
     @SuppressWarnings("deprecation") // The successor of getLastConsumedTimestamp returns formatted text.

@@ -10,16 +10,20 @@ import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.Hold;
 import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.State;
 import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionLookup;
 import io.ackrecovery.store.record.TxnId;
+import io.ackrecovery.supervisor.policy.Ticker;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.bookkeeper.mledger.ManagedLedger;
+import org.apache.bookkeeper.mledger.Position;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
@@ -32,12 +36,14 @@ record LocalFacts(
         AdminContext node,
         UnfinishedRecoveries unfinished,
         TransactionLookup transactions,
-        FailedLoads loads) {
+        FailedLoads loads,
+        Ticker ticker,
+        Executor thread) {
 
     /** The limit of subscriptions in one answer, for all partitions together. */
     private static final int MAX_SUBSCRIPTIONS = Investigation.MAX_PARTITIONS;
 
-    /** The partitions of one answer whose ledgers are checked for {@link TopicDamage}. */
+    /** The partitions of one answer whose ledgers are checked for {@link TopicDamage} and for deletions. */
     static final int MAX_CHECKED = 16;
 
     private record Log(String id, Name name) {}
@@ -60,7 +66,7 @@ record LocalFacts(
                         || loads.includes(name)
                         || broker.getBrokerService().getTopics().containsKey(name))
                 .toList();
-        EntryReads reads = new EntryReads(checks());
+        EntryReads reads = new EntryReads(checks(), ticker, thread);
         return all(here.stream()
                 .map(name -> partition(
                         name,
@@ -100,13 +106,17 @@ record LocalFacts(
         if (!StockInternals.showsOpenTransactions()) {
             omitted.add("open transactions, which this version of Pulsar does not show");
         }
-        CompletableFuture<List<StorageFacts.StuckCursor>> replicators = all(loaded.waitingReplicators()
-                        .filter(each -> only == null)
-                        .map(each -> each.stuck(reads))
-                        .toList())
-                .thenApply(found -> found.stream().flatMap(Optional::stream).toList());
-        CompletableFuture<List<TopicFacts.Subscription>> delivery = all(
-                subscriptions.stream().map(each -> loaded.delivery(each, reads)).toList());
+        CompletableFuture<TopicGaps> gaps = gaps(loaded, state, isChecked, omitted);
+        CompletableFuture<List<StorageFacts.StuckCursor>> replicators = only == null
+                ? gaps.thenComposeAsync(known -> loaded.stuckReplicators(known, reads, omitted), thread)
+                : CompletableFuture.completedFuture(List.of());
+        CompletableFuture<List<TopicFacts.Subscription>> delivery = gaps.thenComposeAsync(
+                known -> all(subscriptions.stream()
+                        .map(each -> loaded.delivery(each, known, reads, omitted))
+                        .toList()),
+                thread);
+        CompletableFuture<Optional<Position>> stopsNew =
+                gaps.thenComposeAsync(known -> loaded.obstacleToNewSubscription(known, reads), thread);
         List<Hold> acknowledged = subscriptions.stream()
                 .flatMap(each -> loaded.heldAcknowledgements(each).stream())
                 .toList();
@@ -120,24 +130,40 @@ record LocalFacts(
         CompletableFuture<List<TopicDamage>> damage = isChecked && canCheck
                 ? damage(new TopicChecks(checks(), topic), subscriptions, omitted)
                 : CompletableFuture.completedFuture(List.of());
-        return recoveries(
-                        listed,
-                        maxChecks,
-                        log -> Optional.of(loaded.backlog(log.subscription() == null ? only : log.subscription())))
-                .thenCompose(found -> replicators.thenCompose(stuck -> holds.thenCompose(held -> delivery.thenCombine(
-                        damage,
-                        (delivered, damaged) -> new TopicFacts(
-                                name,
-                                self,
-                                state,
-                                found,
-                                held,
-                                delivered,
-                                omitted,
-                                stuck,
-                                damaged,
-                                isFenced,
-                                untriedCompacted)))));
+        CompletableFuture<List<RecoveryFacts>> recoveries = recoveries(
+                listed,
+                maxChecks,
+                log -> Optional.of(loaded.backlog(log.subscription() == null ? only : log.subscription())));
+        return CompletableFuture.allOf(recoveries, replicators, holds, delivery, damage, stopsNew)
+                .thenApply(done -> new TopicFacts(
+                        name,
+                        self,
+                        state,
+                        recoveries.join(),
+                        holds.join(),
+                        delivery.join(),
+                        omitted.stream().distinct().toList(),
+                        replicators.join(),
+                        damage.join(),
+                        isFenced,
+                        untriedCompacted,
+                        stopsNew.join().map(Position::toString).orElse(null)));
+    }
+
+    /** Never fails. */
+    private CompletableFuture<TopicGaps> gaps(
+            LoadedTopic loaded, State state, boolean isChecked, List<String> omitted) {
+        if (state != State.LOADED) {
+            return CompletableFuture.completedFuture(TopicGaps.NONE);
+        }
+        ManagedLedger log = loaded.topic().getManagedLedger();
+        return (isChecked
+                        ? TopicGaps.search(checks(), log, loaded.firstNeededLedger())
+                        : TopicGaps.stored(checks(), log))
+                .exceptionally(failure -> {
+                    omitted.add("the gaps of the topic, which the metadata store has not shown");
+                    return TopicGaps.NONE;
+                });
     }
 
     /** A schema is read only when a client connects, so it matters only if consumers are missing. */

@@ -1,7 +1,5 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.log.bookkeeper.Stages;
@@ -11,7 +9,6 @@ import io.ackrecovery.operations.bookies.EmptiedBookieSearch;
 import io.ackrecovery.operations.bookies.EmptiedBookies;
 import io.ackrecovery.pulsar.logs.SkippedSnapshots;
 import io.ackrecovery.pulsar.logs.SnapshotScans;
-import io.ackrecovery.pulsar.operations.diagnose.StorageFacts.StuckCursor;
 import io.ackrecovery.pulsar.operations.diagnose.StorageFacts.Symptom;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.policy.Ticker;
@@ -20,14 +17,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -41,18 +36,13 @@ final class LocalStorage {
     /** Below the default time for which another broker waits for the answer. */
     private static final Duration TIMEOUT = Duration.ofSeconds(7);
 
-    private static final Duration STANDSTILL = Duration.ofMillis(500);
     private static final int MAX_SCANS = 3;
     private static final int MAX_LISTED = 32;
-
-    /** @param untried the number of cursors that stand still beyond the sample */
-    record Cursors(List<StuckCursor> stuck, int untried) {
-        static final Cursors NONE = new Cursors(List.of(), 0);
-    }
 
     private final LedgerChecks checks;
     private final FailedLoads loads;
     private final RecentSearch recent;
+    private final Ticker ticker;
     private final Executor thread;
     private final SnapshotScans scans = new SnapshotScans();
     private final EmptiedBookieSearch emptied = new EmptiedBookieSearch();
@@ -61,6 +51,7 @@ final class LocalStorage {
     LocalStorage(LedgerChecks checks, FailedLoads loads, Ticker ticker, Executor thread) {
         this.checks = checks;
         this.loads = loads;
+        this.ticker = ticker;
         this.thread = thread;
         recent = new RecentSearch(ticker);
     }
@@ -102,7 +93,11 @@ final class LocalStorage {
         CompletableFuture<List<Symptom>> skipped =
                 orOmitted(() -> skipped(topics), List.of(), "skipped snapshots", omitted);
         CompletableFuture<List<Symptom>> awaited = orOmitted(this::awaitedSnapshots, List.of(), "snapshots", omitted);
-        CompletableFuture<Cursors> cursors = orOmitted(() -> stuck(topics, omitted), Cursors.NONE, "cursors", omitted);
+        CompletableFuture<CursorSearch.Result> cursors = orOmitted(
+                () -> new CursorSearch(checks, ticker, thread, omitted).run(topics),
+                CursorSearch.Result.NONE,
+                "cursors",
+                omitted);
         CompletableFuture<LedgerSample.Result> sample =
                 orOmitted(new LedgerSample(checks)::take, LedgerSample.Result.NONE, "ledgers", omitted);
         return CompletableFuture.allOf(failed, skipped, awaited, cursors)
@@ -113,10 +108,10 @@ final class LocalStorage {
                                 skipped.getNow(List.of()),
                                 Stream.concat(sampled.unreadable().stream(), awaited.getNow(List.of()).stream())
                                         .toList(),
-                                cursors.getNow(Cursors.NONE).stuck(),
+                                cursors.getNow(CursorSearch.Result.NONE).stuck(),
                                 sampled.suspects(),
                                 List.copyOf(omitted),
-                                cursors.getNow(Cursors.NONE).untried()));
+                                cursors.getNow(CursorSearch.Result.NONE).untried()));
     }
 
     private <T> CompletableFuture<T> orOmitted(
@@ -188,47 +183,5 @@ final class LocalStorage {
                                                 && each.copies().hasNoCopy())
                                         .map(each -> new Symptom(topic, each.error(), 1, each.copies()))))
                 .thenApply(found -> found.stream().flatMap(Optional::stream).toList());
-    }
-
-    /** The oldest positions come first, because cursors that are only throttled move on. */
-    private CompletableFuture<Cursors> stuck(List<PersistentTopic> topics, Set<String> omitted) {
-        List<WaitingCursor> waiting = topics.stream()
-                .map(LoadedTopic::new)
-                .filter(LoadedTopic::isRecovered)
-                .flatMap(LoadedTopic::waitingCursors)
-                .toList();
-        Executor later = waiting.isEmpty()
-                ? thread
-                : CompletableFuture.delayedExecutor(STANDSTILL.toMillis(), TimeUnit.MILLISECONDS, thread);
-        return completedFuture(waiting).thenComposeAsync(cursors -> read(cursors, omitted), later);
-    }
-
-    CompletableFuture<Cursors> read(List<WaitingCursor> waiting, Set<String> omitted) {
-        List<WaitingCursor> still = waiting.stream()
-                .filter(WaitingCursor::standsStill)
-                .sorted(Comparator.comparing(WaitingCursor::readPosition))
-                .toList();
-        EntryReads reads = new EntryReads(checks);
-        return Stages.forEach(
-                        still.stream().limit(EntryReads.MAX_READS).toList(),
-                        EntryReads.MAX_READS,
-                        each -> each.stuck(reads))
-                .thenApply(found -> {
-                    Map<Boolean, List<StuckCursor>> byCertainty = found.stream()
-                            .flatMap(Optional::stream)
-                            .collect(Collectors.partitioningBy(each -> isCertain(each.entry())));
-                    List<StuckCursor> certain = byCertainty.getOrDefault(true, List.of());
-                    byCertainty.getOrDefault(false, List.of()).stream()
-                            .findFirst()
-                            .ifPresent(first -> omitted.add("whether " + first.name() + " can read on in "
-                                    + first.topic() + "; diagnose that topic: "
-                                    + first.entry().error()));
-                    return new Cursors(certain, still.size() - found.size());
-                });
-    }
-
-    /** A read can also time out on a busy bookie, or in tiered storage. */
-    private static boolean isCertain(TopicFacts.Unreadable entry) {
-        return entry.lost() || (entry.copies() != null && entry.copies().hasNoCopy());
     }
 }

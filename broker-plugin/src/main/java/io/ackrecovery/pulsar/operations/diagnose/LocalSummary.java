@@ -21,9 +21,11 @@ import io.ackrecovery.pulsar.runtime.DiagnoseSettings;
 import io.ackrecovery.store.internal.CleanUp;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -34,10 +36,11 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.transaction.coordinator.TransactionSubscription;
 import org.apache.pulsar.transaction.coordinator.TxnMeta;
 
-/** Collects the {@link BrokerFacts} of this broker from memory. Visits no recovery that has finished, and only the topics of the others. */
+/** Collects the {@link BrokerFacts} of this broker from memory. Visits no recovery that has finished. */
 record LocalSummary(
         PulsarService broker,
         AdminContext node,
@@ -142,7 +145,8 @@ record LocalSummary(
         Set<String> listed = report.transactions().stream()
                 .map(HangingReport.Hanging::transaction)
                 .collect(Collectors.toSet());
-        Collection<Coordinators.Local> ready = Coordinators.local(broker).values();
+        Map<Long, Coordinators.Local> coordinators = Coordinators.local(broker);
+        Collection<Coordinators.Local> ready = coordinators.values();
         Stream<Held> old = ready.stream()
                 .flatMap(Coordinators.Local::all)
                 .filter(each -> each.age(now) >= settings.heldBackAfter().toMillis())
@@ -153,11 +157,22 @@ record LocalSummary(
         return new BrokerFacts.Transactions(
                 ready.size(),
                 checkedAt != null,
-                sample(hanging, report.incomplete()),
+                sample(hanging, report.incomplete() || report.count() > listed.size()),
                 sample(old, false),
                 report.notKnown(),
                 hasSkipped.test(ready),
-                lastingCautions(report, CleanUps.of(broker)));
+                lastingCautions(report, CleanUps.of(broker)),
+                HeldTopics.of(openTransactions(), listed, coordinators.keySet()));
+    }
+
+    private List<HeldTopics.Open> openTransactions() {
+        List<HeldTopics.Open> open = new ArrayList<>();
+        broker.getBrokerService().forEachTopic(loaded -> {
+            if (loaded instanceof PersistentTopic topic && !topic.isClosingOrDeleting()) {
+                new LoadedTopic(topic).openTransactions().forEach(open::add);
+            }
+        });
+        return open;
     }
 
     static List<String> lastingCautions(HangingReport report, CleanUp cleanUp) {

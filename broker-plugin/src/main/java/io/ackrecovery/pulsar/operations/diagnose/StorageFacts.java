@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
 import io.ackrecovery.operations.bookies.CopyFacts;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +31,10 @@ record StorageFacts(
     record Symptom(
             String topic, String text, int count, @Nullable CopyFacts copies) {}
 
-    record StuckCursor(String topic, String name, TopicFacts.Unreadable entry) {}
+    record StuckCursor(String topic, String name, TopicFacts.Unreadable entry) {
+        static final Comparator<StuckCursor> ORDER =
+                Comparator.comparing(StuckCursor::topic).thenComparing(StuckCursor::name);
+    }
 
     /** Adds what other checks of the broker have left out. Release 1.7.0 reads no other field for that. */
     StorageFacts without(List<String> more) {

@@ -26,6 +26,10 @@ import java.util.stream.Collectors;
 
 /** The findings of the Pulsar cluster about its {@link StorageFacts}. Their counts are lower bounds. */
 record StorageFindings(ClusterFacts seen) {
+
+    /** The cursors of one finding that get their details and steps. */
+    private static final int MAX_CURSORS = 10;
+
     List<Draft> all() {
         List<Draft> found = new ArrayList<>();
         finding(
@@ -43,12 +47,8 @@ record StorageFindings(ClusterFacts seen) {
                         SnapshotAdvice::afterSkip)
                 .ifPresent(draft -> found.add(draft.detail(
                         "At their next load, all topics of such a namespace can wait for their snapshots.")));
-        seen.storage()
-                .flatMap(broker -> broker.cursors().stream())
-                .sorted(Comparator.comparing(StuckCursor::topic).thenComparing(StuckCursor::name))
-                .collect(Collectors.groupingBy(
-                        cursor -> new CursorFindings(cursor).cause(), TreeMap::new, Collectors.toList()))
-                .forEach((cause, cursors) -> found.add(cursors(cause, cursors)));
+        found.addAll(cursors(false));
+        found.addAll(cursors(true));
         finding(
                         Cause.LEDGERS_UNREADABLE,
                         symptoms(
@@ -106,25 +106,47 @@ record StorageFindings(ClusterFacts seen) {
                         : BookieAdvice.forUnreadable(disks)));
     }
 
-    private static Draft cursors(Cause cause, List<StuckCursor> cursors) {
+    private List<Draft> cursors(boolean ahead) {
+        return seen
+                .storage()
+                .flatMap(broker -> broker.cursors().stream())
+                .filter(cursor -> cursor.entry().ahead() == ahead)
+                .sorted(StuckCursor.ORDER)
+                .collect(Collectors.groupingBy(
+                        cursor -> new CursorFindings(cursor).cause(), TreeMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .map(StorageFindings::cursors)
+                .toList();
+    }
+
+    private static Draft cursors(List<StuckCursor> cursors) {
+        CursorFindings first = new CursorFindings(cursors.get(0));
+        boolean isAhead = first.cursor().entry().ahead();
         Draft draft = new Draft(
-                        cause,
+                        first.cause(),
                         "At least "
                                 + count(
                                         cursors.size(),
-                                        "subscription, reader or replicator stands",
-                                        "subscriptions, readers or replicators stand")
-                                + (cause == Cause.MESSAGES_LOST
+                                        "subscription, reader or replicator " + (isAhead ? "will stop" : "stands"),
+                                        "subscriptions, readers or replicators " + (isAhead ? "will stop" : "stand"))
+                                + (first.cause() == Cause.MESSAGES_LOST
                                         ? " at lost entries."
                                         : " at entries that cannot be read."))
-                .effect(new CursorFindings(cursors.get(0)).effect())
+                .effect(first.effect())
                 .inCluster(cursors.size());
+        TopicList topics = TopicList.of(cursors.stream().map(StuckCursor::topic), false);
+        topics.names().forEach(topic -> draft.in(topic, null));
+        topics.describe(draft, "Topics", "topics");
         cursors.stream()
-                .limit(MAX_EXAMPLES)
-                .forEach(each -> draft.in(each.topic(), null)
-                        .detail(each.topic() + ": " + new CursorFindings(each).summary())
-                        .copies(each.entry().copies()));
-        draft.steps(new CursorFindings(cursors.get(0)).advice());
-        return cursors.size() > 1 ? draft.step(CursorAdvice.forTheOthers()) : draft;
+                .limit(MAX_CURSORS)
+                .forEach(each -> draft.detail(each.topic() + ": " + new CursorFindings(each).summary())
+                        .steps(new CursorFindings(each).advice()));
+        cursors.stream()
+                .limit(MAX_CURSORS)
+                .map(each -> each.entry().copies())
+                .distinct()
+                .forEach(draft::copies);
+        return cursors.size() > MAX_CURSORS ? draft.step(CursorAdvice.forTheOthers(MAX_CURSORS)) : draft;
     }
 }

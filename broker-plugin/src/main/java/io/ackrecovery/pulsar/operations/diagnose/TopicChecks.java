@@ -57,7 +57,7 @@ record TopicChecks(LedgerChecks checks, PersistentTopic topic) {
                 .flatMap(before -> Stream.of(log.getNextValidPosition(before), last))
                 .filter(each -> each.getEntryId() >= 0 && each.compareTo(last) <= 0)
                 .toList();
-        return Stages.forEach(ends, 2, each -> new EntryReads(checks).namesSchema(log, each))
+        return Stages.forEach(ends, 2, each -> EntryReads.namesSchema(log, each))
                 .thenApply(named -> named.contains(true)
                         ? Optional.of(new TopicDamage(Kind.SCHEMA, "", null, 0))
                         : Optional.empty());

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param replicators those whose next entry cannot be read
  * @param fenced whether Pulsar keeps the topic loaded although it has fenced it
  * @param untriedCompacted whether it has a compacted ledger that is beyond the sample
+ * @param stopsNew the last unreadable entry that is known to stop a new subscription; null if there is none
  */
 record TopicFacts(
         String topic,
@@ -29,7 +30,8 @@ record TopicFacts(
         List<StorageFacts.StuckCursor> replicators,
         List<TopicDamage> damage,
         boolean fenced,
-        boolean untriedCompacted) {
+        boolean untriedCompacted,
+        @Nullable String stopsNew) {
 
     /** An answer without these lists is refused as one of another format. */
     TopicFacts {
@@ -48,7 +50,7 @@ record TopicFacts(
             List<StorageFacts.StuckCursor> replicators,
             List<TopicDamage> damage,
             boolean fenced) {
-        this(topic, owner, state, recoveries, holds, subscriptions, omitted, replicators, damage, fenced, false);
+        this(topic, owner, state, recoveries, holds, subscriptions, omitted, replicators, damage, fenced, false, null);
     }
 
     enum State {
@@ -83,8 +85,9 @@ record TopicFacts(
      * @param backlog the entries after the mark-delete position
      * @param unread the entries after the read position that no transaction holds back
      * @param progress changes whenever the subscription reads or delivers
-     * @param unreadable null if the next entry can be read, or no consumer waits for it
-     * @param untried whether the next entry was not read, because the limit of reads was reached
+     * @param unreadable the first entry that it is known to need and cannot read. Brokers of 2.0.0 look only for a consumer
+     *     that waits
+     * @param untried whether an entry was not read, because the limit of reads was reached
      * @param logOwner describes the other subscription that has this one's pending-ack log; null if there is none
      */
     record Subscription(
@@ -115,6 +118,7 @@ record TopicFacts(
      * @param backlogBefore the entries of the cursor's backlog before the loss
      * @param gap null unless the entry will not return, and the end of the loss is known
      * @param tieredStorage null if the entry is read from bookies
+     * @param ahead whether the cursor has other entries to read first
      */
     record Unreadable(
             long ledger,
@@ -127,7 +131,14 @@ record TopicFacts(
             boolean topicReplicated,
             CursorAdvice.@Nullable Gap gap,
             @Nullable CopyFacts copies,
-            @Nullable String tieredStorage) {}
+            @Nullable String tieredStorage,
+            boolean ahead) {
+
+        /** A read can also fail on a busy bookie. */
+        boolean isProven() {
+            return lost || (copies != null && copies.hasNoCopy());
+        }
+    }
 
     static TopicFacts notLoaded(String topic, Owner owner) {
         return new TopicFacts(

@@ -88,7 +88,8 @@ class DiagnosedCautionsTest {
                 List.of(),
                 false,
                 LocalSummary.lastingCautions(
-                        new HangingReport(null, "now", 1, List.of(hanging), List.of(), false), CleanUp.UNKNOWN));
+                        new HangingReport(null, "now", 1, List.of(hanging), List.of(), false), CleanUp.UNKNOWN),
+                HeldTopics.NONE);
 
         assertThat(Printed.cautions(inCluster(List.of(), transactions)))
                 .isEqualTo(Stream.of(cautions.split(" ", -1))

@@ -458,7 +458,8 @@ class DiagnosisOutputTest {
                         false,
                         gap,
                         copies,
-                        null));
+                        null,
+                        false));
     }
 
     private Record twoTransactions(Fact... coordinator) {

@@ -418,7 +418,8 @@ class ExplainerTest {
                 false,
                 next == null ? null : new CursorAdvice.Gap("44:9", next + ":0", false, false),
                 null,
-                null);
+                null,
+                false);
         loaded(TOPIC, new Subscription("s", true, READY, 9, 9, "", entry, false, null));
         assertThat(commands(only(cause)))
                 .hasSize(commands)
@@ -462,6 +463,27 @@ class ExplainerTest {
                 TOPIC, OWNER, state, List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), false));
         only(cause);
         assertThat(cluster.diagnose().incomplete()).hasSize(incomplete);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0, 0, false, messages_lost,            are blocked",
+        "0, 0, true,  messages_lost,            will be blocked",
+        "1, 1, true,  messages_lost,            will be blocked",
+        "1, 0, false, messages_lost,            are blocked",
+        "1, 0, true,  messages_lost no_permits, will be blocked"
+    })
+    void aLostEntryIsAFindingWithOrWithoutAConsumer(
+            int connected, int ready, boolean ahead, String causes, String effect) {
+        TopicFacts.Unreadable entry = new TopicFacts.Unreadable(
+                44, 0, true, "error", List.of(), 0, CursorAdvice.Role.SUBSCRIPTION, false, null, null, null, ahead);
+        TopicFacts.Consumers consumers = new TopicFacts.Consumers(connected, ready, 0, false, 0, 0);
+        loaded(TOPIC, new Subscription("s", true, consumers, 9, 9, "", entry, false, null));
+
+        List<Finding> findings = cluster.diagnose().findings();
+
+        assertThat(findings).extracting(Finding::cause).containsExactly(causes.split(" ", -1));
+        assertThat(findings.get(0).summary()).endsWith(effect + ".");
     }
 
     @Test
@@ -544,7 +566,8 @@ class ExplainerTest {
                 List.of(),
                 List.of(),
                 false,
-                true));
+                true,
+                null));
 
         assertThat(cluster.diagnose().checked().toString())
                 .contains("Not checked: the compacted ledgers after the first 16");

@@ -10,13 +10,10 @@ import static org.mockito.Mockito.when;
 import io.ackrecovery.admin.AdminContext;
 import io.ackrecovery.admin.hanging.HangingReport;
 import io.ackrecovery.log.internal.Reply;
-import io.ackrecovery.operations.advice.CursorAdvice.Role;
 import io.ackrecovery.operations.bookies.CopyFacts;
-import io.ackrecovery.pulsar.operations.diagnose.StorageFacts.StuckCursor;
 import io.ackrecovery.pulsar.runtime.Clocks;
 import java.io.IOException;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.apache.bookkeeper.mledger.ManagedCursor;
-import org.apache.bookkeeper.mledger.PositionFactory;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.service.BrokerService;
 import org.apache.pulsar.broker.service.Topic;
@@ -65,27 +61,6 @@ class OmittedChecksTest {
                 .containsExactly("on broker a:1, the doubts");
         assertThat(omittedBy(new HangingReport(null, null, 0, List.of(), List.of(), true)))
                 .containsExactly("on broker a:1, the open transactions beyond ackRecoveryHangingMaxTransactions");
-    }
-
-    @Test
-    void aCursorWhoseReadFailsWithoutAnExplanation() {
-        assertThat(read(List.of(failing(false))).stuck()).isEmpty();
-        assertThat(omitted).containsExactly("whether s can read on in " + TOPIC + "; diagnose that topic: slow");
-    }
-
-    @Test
-    void standingCursorsBeyondTheSampleAreOnlyCounted() {
-        List<WaitingCursor> cursors = new ArrayList<>();
-        IntStream.range(0, 32).forEach(index -> cursors.add(standing(Optional.empty())));
-        assertThat(read(cursors)).isEqualTo(LocalStorage.Cursors.NONE);
-
-        cursors.add(failing(true));
-        assertThat(read(cursors)).isEqualTo(new LocalStorage.Cursors(List.of(), 1));
-        assertThat(omitted).isEmpty();
-
-        cursors.set(0, failing(true));
-        assertThat(read(cursors).stuck()).hasSize(1);
-        assertThat(omitted).isEmpty();
     }
 
     @Test
@@ -137,7 +112,8 @@ class OmittedChecksTest {
         when(service.getTopics()).thenReturn(topics);
         when(service.getTopicReference(any()))
                 .thenAnswer(call -> topics.get(call.<String>getArgument(0)).join());
-        LocalFacts local = new LocalFacts(broker, node, mock(UnfinishedRecoveries.class), null, loads);
+        LocalFacts local =
+                new LocalFacts(broker, node, mock(UnfinishedRecoveries.class), null, loads, () -> 0, Runnable::run);
         assertThat(local.topic(TOPIC, names, null).join()).noneMatch(TopicFacts::untriedCompacted);
 
         ManagedCursor cursor = mock(ManagedCursor.class);
@@ -148,7 +124,7 @@ class OmittedChecksTest {
                 (PersistentTopic) topics.get(names.get(16)).join().orElseThrow();
         when(last.getSubscription(Compactor.COMPACTION_SUBSCRIPTION)).thenReturn(compactor);
         assertThat(local.topic(TOPIC, names, null).join())
-                .allMatch(each -> each.omitted().isEmpty())
+                .allMatch(each -> each.omitted().stream().noneMatch(clause -> clause.contains("compacted")))
                 .filteredOn(TopicFacts::untriedCompacted)
                 .extracting(TopicFacts::topic)
                 .containsExactly(names.get(16));
@@ -160,28 +136,5 @@ class OmittedChecksTest {
 
     private void failLoad(int index) {
         events.handleEvent(TOPIC + index, TopicEvent.LOAD, EventStage.FAILURE, new IOException("slow"));
-    }
-
-    private LocalStorage.Cursors read(List<WaitingCursor> cursors) {
-        omitted.clear();
-        return new LocalStorage(checks, loads, () -> 0, Runnable::run)
-                .read(cursors, omitted)
-                .join();
-    }
-
-    private static WaitingCursor failing(boolean isLost) {
-        return standing(Optional.of(new StuckCursor(
-                TOPIC,
-                "s",
-                new TopicFacts.Unreadable(
-                        7, 0, isLost, "slow", List.of(), 0, Role.SUBSCRIPTION, false, null, null, null))));
-    }
-
-    private static WaitingCursor standing(Optional<StuckCursor> read) {
-        WaitingCursor cursor = mock(WaitingCursor.class);
-        when(cursor.standsStill()).thenReturn(true);
-        when(cursor.readPosition()).thenReturn(PositionFactory.create(7, 0));
-        when(cursor.stuck(any())).thenReturn(completedFuture(read));
-        return cursor;
     }
 }

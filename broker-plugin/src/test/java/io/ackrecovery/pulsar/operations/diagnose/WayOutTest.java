@@ -64,7 +64,15 @@ class WayOutTest {
     void theCautionsOfHangingTransactionsPrecedeASkip() {
         Sample hanging = new Sample(List.of(new BrokerFacts.Held("(0,1)", TOPIC, NOW)), false);
         add(
-                new Transactions(1, true, hanging, Sample.NONE, List.of(), false, List.of(Caution.STOP_CLIENTS.line())),
+                new Transactions(
+                        1,
+                        true,
+                        hanging,
+                        Sample.NONE,
+                        List.of(),
+                        false,
+                        List.of(Caution.STOP_CLIENTS.line()),
+                        HeldTopics.NONE),
                 Stream.of(topic("a")));
 
         assertThat(Printed.cautions(beforeSkips(print()))).isEqualTo("STOP_CLIENTS");

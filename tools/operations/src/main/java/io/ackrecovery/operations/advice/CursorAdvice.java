@@ -27,8 +27,9 @@ public record CursorAdvice(String topic, String cursor, Role role, boolean isTop
      */
     public record Gap(String last, String next, boolean givenUp, boolean passedAtLoad) {}
 
-    public static Step forTheOthers() {
-        return Step.of("Those steps are for the first example; diagnose again for the next.");
+    public static Step forTheOthers(int shown) {
+        return Step.of(
+                "Those steps are for the first " + shown + ". For the others, diagnose again, or name their topic.");
     }
 
     /** For entries that no operator has given up. */
@@ -80,7 +81,9 @@ public record CursorAdvice(String topic, String cursor, Role role, boolean isTop
             return List.of(toConsumeElsewhere(), toStopReplicating());
         }
         if (backlogBefore > 0) {
-            return List.of(Step.of((role == Role.REPLICATOR ? "Let it replicate" : "Let the consumers acknowledge")
+            return List.of(Step.of((role == Role.REPLICATOR
+                            ? "Let " + Advice.nameOf(topic, cursor) + " replicate"
+                            : "Let the consumers of " + Advice.nameOf(topic, cursor) + " acknowledge")
                     + " all earlier messages, and diagnose it again. Moving the cursor would now drop up to "
                     + backlogBefore + (backlogBefore == 1 ? " entry" : " entries") + " of earlier messages."));
         }
