@@ -3,8 +3,12 @@ package io.ackrecovery.pulsar.pendingack;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.ackrecovery.log.LedgerLost;
 import io.ackrecovery.log.LogBatch;
 import io.ackrecovery.log.LogEntry;
+import io.ackrecovery.log.LogException;
+import io.ackrecovery.log.LogGap;
+import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
@@ -13,10 +17,15 @@ import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.logs.TopicLog;
 import io.ackrecovery.pulsar.runtime.BrokerSupervision;
 import io.ackrecovery.store.PendingAckEntry;
+import io.ackrecovery.store.PendingAckFailurePolicy;
 import io.ackrecovery.store.record.MalformedRecord;
 import io.ackrecovery.store.record.PendingAckRecord;
 import io.ackrecovery.store.replay.StoreSettings;
 import io.ackrecovery.supervisor.policy.Causes;
+import io.ackrecovery.supervisor.policy.FailureHistory;
+import io.ackrecovery.supervisor.policy.FailurePolicy;
+import io.ackrecovery.supervisor.policy.Pacing;
+import io.ackrecovery.supervisor.policy.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,13 +43,16 @@ import org.slf4j.LoggerFactory;
 /**
  * Replays the records of a subscription from a log that belongs to another one. It reads without the managed ledger and
  * its cursor, so it neither fences nor disturbs the owner. The supervisor does not run it, because the log's recovery
- * is the owner's. An attempt resumes after the last applied entry. The steps run one after the other.
+ * is the owner's, but it follows the same failure policy and settings. An attempt resumes after the last applied entry.
+ * The steps run one after the other.
  */
 final class SharedLogReplay {
     private static final Logger LOG = LoggerFactory.getLogger(SharedLogReplay.class);
 
-    /** The owner can delete a ledger between two of our requests, which looks like a loss once. */
-    private static final int ATTEMPTS_AT_DAMAGE = 3;
+    private static final FailurePolicy POLICY = PendingAckFailurePolicy.standard();
+
+    /** Gives the whole step of the backoff. Few subscriptions share a log, so their retries need not be spread. */
+    private static final double NO_JITTER = Math.nextDown(1.0);
 
     private final LiveSubscription live;
     private final BrokerSupervision recovery;
@@ -49,7 +61,12 @@ final class SharedLogReplay {
     private final HandleTarget target;
     private final Executor thread;
     private LogPosition next = LogPosition.EARLIEST;
-    private int failuresAtDamage;
+    private LogPosition failedAt = LogPosition.EARLIEST;
+
+    /** The end of a range in which a lost entry has not been found yet. */
+    private LogPosition singleReadsUntil = LogPosition.EARLIEST;
+
+    private boolean isReading;
 
     /** @param thread the handle's */
     SharedLogReplay(
@@ -66,38 +83,63 @@ final class SharedLogReplay {
         settings = recovery.settings().store();
     }
 
-    /** Retries while the log is unavailable. Fails if it is damaged, or if the subscription is closed. */
+    /** Fails unless it has reached the end of the log. */
     CompletableFuture<?> run() {
         return ReadLoop.repeat(
-                1,
-                attempt -> whileInUse(this::attempt)
-                        .thenApply(done -> Optional.<Integer>empty())
-                        .exceptionallyCompose(failure -> onFailed(attempt, Causes.unwrap(failure))));
+                FailureHistory.NONE,
+                history -> whileInUse(this::attempt)
+                        .thenApply(done -> Optional.<FailureHistory>empty())
+                        .exceptionallyCompose(failure -> onFailed(history, Causes.unwrap(failure))));
     }
 
-    private CompletableFuture<Optional<Integer>> onFailed(int attempt, Throwable failure) {
-        boolean isDamage = !(failure instanceof LogUnavailable);
-        if (failure instanceof NotApplied
-                || live.closedReason().isPresent()
-                || (isDamage && ++failuresAtDamage == ATTEMPTS_AT_DAMAGE)) {
+    private CompletableFuture<Optional<FailureHistory>> onFailed(FailureHistory earlier, Throwable failure) {
+        if (live.closedReason().isPresent()) {
             return failedFuture(failure);
         }
-        Duration delay = recovery.settings().supervisor().pacing().backoff().step(attempt);
-        LOG.warn(
-                "Cannot read a shared log, retrying in {} ms: log={} cause={}",
-                delay.toMillis(),
-                live.log().name(),
-                Causes.text(failure));
-        return CompletableFuture.supplyAsync(
-                () -> Optional.of(attempt + 1),
-                CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, thread));
+        FailureHistory history = earlier.after(failure, next.isAfter(failedAt));
+        failedAt = next;
+        // A loss that the open finds may lie behind entries that were not read yet.
+        Optional<LogGap> gap = isReading && failure instanceof LogLoss loss
+                ? Optional.ofNullable(loss.gap()).filter(lost -> lost.resumeAt().isAfter(next))
+                : Optional.empty();
+        boolean isExact = failure instanceof LedgerLost
+                || gap.filter(LogGap::isSingleEntry).isPresent();
+        if (!isExact) {
+            gap.ifPresent(range -> singleReadsUntil = range.resumeAt());
+        }
+        Pacing pacing = recovery.settings().supervisor().pacing();
+        Verdict verdict =
+                POLICY.decide(failure, history, gap.isPresent() && isExact && isSkipAllowed(), pacing, NO_JITTER);
+        if (verdict instanceof Verdict.Restart restart) {
+            LOG.warn(
+                    "Cannot read a shared log, retrying in {} ms: log={} cause={}",
+                    restart.after().toMillis(),
+                    live.log().name(),
+                    Causes.text(failure));
+            return CompletableFuture.supplyAsync(
+                    () -> Optional.of(history),
+                    CompletableFuture.delayedExecutor(restart.after().toNanos(), TimeUnit.NANOSECONDS, thread));
+        }
+        if (verdict instanceof Verdict.Skip) {
+            LOG.warn(
+                    "Skipping lost data in a shared log: log={} cause={}",
+                    live.log().name(),
+                    Causes.text(failure));
+            next = gap.orElseThrow().resumeAt();
+            return completedFuture(Optional.of(history));
+        }
+        return failedFuture(failure);
+    }
+
+    private boolean isSkipAllowed() {
+        return recovery.settings().skipLostData()
+                || live.broker().getConfiguration().isAutoSkipNonRecoverableData();
     }
 
     /** The log does not exist yet while its owner is creating it. */
     private CompletableFuture<Void> attempt() {
-        CompletableFuture<Optional<TopicLog>> found = Stages.call(live.log()::find)
-                .exceptionallyCompose(failure -> failedFuture(new LogUnavailable(Causes.text(failure), failure)));
-        return within(settings.openTimeout(), found)
+        isReading = false;
+        return within(settings.openTimeout(), Stages.call(live.log()::find))
                 .thenCompose(log -> log.isEmpty() ? completedFuture(null) : replay(log.get()));
     }
 
@@ -105,14 +147,19 @@ final class SharedLogReplay {
         CompletableFuture<PendingAckLog> opened = Stages.call(
                 () -> TopicLog.readOnly(log.broker(), recovery.batches()).open(log.name(), Set.of()));
         return within(settings.openTimeout(), opened)
-                .thenCompose(open -> ReadLoop.repeat(ObjectUtils.max(next, open.first()), at -> step(open, at)))
+                .thenCompose(open -> {
+                    isReading = true;
+                    // Counts as progress: a ledger that the owner has deleted between two requests looks like a loss.
+                    next = ObjectUtils.max(next, open.first());
+                    return ReadLoop.repeat(next, at -> step(open, at));
+                })
                 .whenComplete((end, failure) -> opened.thenAccept(PendingAckLog::close))
                 .thenAccept(end -> {});
     }
 
     private CompletableFuture<Optional<LogPosition>> step(PendingAckLog log, LogPosition at) {
-        return whileInUse(() -> within(
-                        settings.readTimeout(), log.read(at, settings.maxBatchEntries(), settings.maxBatchBytes())))
+        int entries = singleReadsUntil.isAfter(at) ? 1 : settings.maxBatchEntries();
+        return whileInUse(() -> within(settings.readTimeout(), log.read(at, entries, settings.maxBatchBytes())))
                 .thenCompose(batch -> batch.entries().isEmpty() ? completedFuture(Optional.empty()) : apply(batch));
     }
 
@@ -146,12 +193,17 @@ final class SharedLogReplay {
                 .orElseGet(step);
     }
 
+    /** The lookups of the log and its policies fail with Pulsar's own exceptions, which have no row. */
     private static <T> CompletableFuture<T> within(Duration timeout, CompletionStage<T> answer) {
         return Stages.withTimeout(
-                timeout, answer, () -> new LogUnavailable("no answer within " + timeout.toMillis() + " ms", null));
+                        timeout,
+                        answer,
+                        () -> new LogUnavailable("no answer within " + timeout.toMillis() + " ms", null))
+                .exceptionallyCompose(failure -> failedFuture(
+                        failure instanceof LogException ? failure : new LogUnavailable(Causes.text(failure), failure)));
     }
 
-    /** A part of the batch may be applied, so it must not be read again. */
+    /** Has no row, so the replay stops. A part of the batch may be applied, and must not be read again. */
     private static final class NotApplied extends Exception {
         private static final long serialVersionUID = 1L;
 

@@ -11,12 +11,18 @@ import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SharedCluster;
 import io.ackrecovery.it.support.SharedCluster.ForStock;
 import io.ackrecovery.it.support.TransactionClient;
+import io.ackrecovery.log.bookkeeper.MemoryOffloader;
+import java.io.FileNotFoundException;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.bookkeeper.mledger.LedgerOffloader;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.Position;
+import org.apache.commons.lang3.function.Failable;
+import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
 import org.apache.pulsar.client.api.Consumer;
@@ -369,12 +375,64 @@ class RefusedSubscriptionIT {
 
         assertThat(delivered(refused)).contains(0, 2);
 
-        TxnID id = held.getTxnID();
-        assertThatThrownBy(() -> subscription()
-                        .endTxn(id.getMostSigBits(), id.getLeastSigBits(), TxnAction.COMMIT_VALUE, -1)
-                        .get())
-                .hasMessageContaining("not read to its end");
+        assertThatThrownBy(() -> commitInRefused(held)).hasMessageContaining("not read to its end");
         TransactionClient.abort(held);
+    }
+
+    @Test
+    void aBrokerThatSkipsLostDataConfirmsACommitAfterTheGap() throws Exception {
+        TransactionClient.abort(onStock(owner, false));
+        Transaction held = onStock(refused, false);
+        owner.subscribe().close();
+        broker.broker()
+                .getBookKeeperClient()
+                .deleteLedger(broker.ledgersOfLog(owner.topic()).get(0));
+
+        broker.broker().getConfiguration().setAutoSkipNonRecoverableData(true);
+        try {
+            assertThat(delivered(refused)).containsExactly(0, 2);
+        } finally {
+            broker.broker().getConfiguration().setAutoSkipNonRecoverableData(false);
+        }
+
+        commitInRefused(held);
+    }
+
+    @Test
+    void anObjectThatTieredStorageDeniesForAWhileIsReadLater() throws Exception {
+        MemoryOffloader storage =
+                new MemoryOffloader().with(settings -> settings.setManagedLedgerOffloadDeletionLagInMillis(0L));
+        LedgerOffloader before = broker.broker().getDefaultOffloader();
+        Interception.setField(PulsarService.class, "defaultOffloader", broker.broker(), storage);
+        try {
+            Transaction held = onStock(refused, false);
+            onStock(owner, false);
+            owner.subscribe().close();
+            ManagedLedger log = broker.cursorOfLog(owner.topic()).getManagedLedger();
+            log.getConfig().setLedgerOffloader(storage);
+            new OffloadedTopics(broker).offload(log);
+            storage.failToOpen(new FileNotFoundException("404 from a gateway"));
+
+            CompletableFuture<?> loaded = CompletableFuture.runAsync(
+                    () -> Failable.run(() -> refused.subscribe().close()));
+            Pause.until(() -> storage.opens() > 3 || loaded.isDone());
+            storage.failToOpen(null);
+            loaded.get();
+
+            commitInRefused(held);
+            broker.unload(refused.topic());
+            assertThat(delivered(refused)).containsExactly(0, 2);
+        } finally {
+            Interception.setField(PulsarService.class, "defaultOffloader", broker.broker(), before);
+        }
+    }
+
+    /** Fails where a coordinator would repeat its request. */
+    private void commitInRefused(Transaction transaction) throws Exception {
+        TxnID id = transaction.getTxnID();
+        subscription()
+                .endTxn(id.getMostSigBits(), id.getLeastSigBits(), TxnAction.COMMIT_VALUE, -1)
+                .get();
     }
 
     private static Transaction onStock(Namesake subscription, boolean isCumulative) throws Exception {
