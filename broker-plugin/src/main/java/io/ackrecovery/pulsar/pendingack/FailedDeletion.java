@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.pendingack;
 import com.google.common.collect.MapMaker;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.compat.StockInternals;
+import io.ackrecovery.supervisor.policy.Causes;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;
@@ -10,6 +11,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.bookkeeper.mledger.impl.ManagedCursorImpl;
+import org.apache.pulsar.broker.service.BrokerServiceException.SubscriptionConflictUnloadException;
+import org.apache.pulsar.broker.service.BrokerServiceException.TopicFencedException;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
 import org.slf4j.Logger;
@@ -29,7 +32,11 @@ final class FailedDeletion {
     /** Ten minutes. A deletion makes a few requests, each of which times out after at most a minute by default. */
     private static final int LOOKS_AT_REPLACEMENT = 2_400;
 
-    private static final Set<PersistentSubscription> WATCHED =
+    /** One minute. */
+    private static final int ATTEMPTS_AT_BUSY_TOPIC = 240;
+
+    /** A handle forgets that it was closed if its load fails afterwards. */
+    private static final Set<PersistentSubscription> CLOSED =
             Collections.newSetFromMap(new MapMaker().weakKeys().makeMap());
 
     private final LiveSubscription live;
@@ -41,10 +48,16 @@ final class FailedDeletion {
     /** Call this when a load ends early. Takes no lock of Pulsar. */
     static void watchIfClosed(LiveSubscription live) {
         PendingAckHandleImpl handle = live.handle();
-        if (handle != null && handle.checkIfClose() && live.isCurrent() && WATCHED.add(live.subscription())) {
+        if (handle != null && handle.checkIfClose() && live.isCurrent() && CLOSED.add(live.subscription())) {
             FailedDeletion deletion = new FailedDeletion(live);
             deletion.whenUnfenced(deletion::awaitClose);
         }
+    }
+
+    /** Whether the subscription was closed during a load or as a replacement, and its topic no longer lists it. */
+    static boolean isRemoved(LiveSubscription live) {
+        PersistentSubscription subscription = live.subscription();
+        return CLOSED.contains(subscription) && live.topic().getSubscription(subscription.getName()) != subscription;
     }
 
     /** Runs the step at the next look that finds no fence, unless the subscription is gone by then. */
@@ -87,37 +100,55 @@ final class FailedDeletion {
     }
 
     private void replace() {
-        String name = live.subscription().getName();
         LOG.info(
                 "Reloading a subscription whose deletion has failed: topic={} subscription={}",
                 live.topic().getName(),
-                name);
+                live.subscription().getName());
+        unload(ATTEMPTS_AT_BUSY_TOPIC);
+    }
+
+    private void unload(int attemptsLeft) {
+        if (!live.isCurrent()) {
+            return;
+        }
+        if (isDeletingCursor()) {
+            later(() -> unload(attemptsLeft));
+            return;
+        }
         if (live.subscription().getCursor().isClosed()) {
             // The deletion has failed at the cursor, which a new subscription would take over.
             live.reloadTopic();
             return;
         }
+        String name = live.subscription().getName();
         Stages.call(() -> live.topic().unloadSubscription(name)).whenComplete((replaced, failure) -> {
-            // Pulsar leaves the subscription fenced if its topic is busy.
-            if (failure != null && live.isCurrent()) {
+            if (failure == null) {
+                Optional.ofNullable(live.topic().getSubscription(name))
+                        .ifPresent(replacement -> closeIfRemoved(replacement, LOOKS_AT_REPLACEMENT));
+            } else if (isTopicBusy(Causes.unwrap(failure)) && attemptsLeft > 1) {
+                later(() -> unload(attemptsLeft - 1));
+            } else if (live.isCurrent()) {
+                // Pulsar has left the subscription fenced.
                 live.reloadTopic();
-            }
-            PersistentSubscription replacement = live.topic().getSubscription(name);
-            if (failure == null && replacement != null) {
-                closeIfRemoved(replacement, LOOKS_AT_REPLACEMENT);
             }
         });
     }
 
+    /** Pulsar only tries the topic's lock, which each new client and each other replacement takes for a moment. */
+    private static boolean isTopicBusy(Throwable failure) {
+        return failure instanceof SubscriptionConflictUnloadException || failure instanceof TopicFencedException;
+    }
+
     /**
      * A second forced deletion may still be running. It removes the subscription by its name, but closes only the object
-     * that was replaced. The consumers of the replacement would stay connected, and get nothing.
+     * that was replaced. The consumers of the replacement would stay connected and get nothing, and its log would stay.
      */
     private void closeIfRemoved(PersistentSubscription replacement, int looksLeft) {
         if (live.topic().isClosingOrDeleting()) {
             return;
         }
         if (live.topic().getSubscription(replacement.getName()) != replacement) {
+            CLOSED.add(replacement);
             // Pulsar logs a failure.
             Future<?> unused = replacement.close(true, Optional.empty());
         } else if (looksLeft > 0) {

@@ -76,7 +76,7 @@ record LiveSubscription(PersistentSubscription subscription) implements Awaiting
             reason = "Topic " + topic().getName() + " is closing or closed";
         } else if (isReplaced()) {
             reason = "Subscription " + subscription.getName() + " of topic " + topic().getName() + " was replaced";
-        } else if (handle != null && handle.checkIfClose()) {
+        } else if ((handle != null && handle.checkIfClose()) || FailedDeletion.isRemoved(this)) {
             FailedDeletion.watchIfClosed(this);
             reason = "Subscription " + subscription.getName() + " of topic " + topic().getName() + " is closed";
         }

@@ -354,6 +354,7 @@ final class SubscriptionLoadRequest implements LoadRequest {
             if (closed.compareAndSet(null, done)) {
                 new LogCloser(parts, calls, closeTimeout())
                         .close(() -> store == null ? CompletableFuture.completedFuture(null) : store.closeWriter())
+                        .thenCompose(none -> OrphanLog.deleteIfLeftBy(subscription))
                         .whenComplete((none, failure) -> done.complete(null));
             }
             return closed.get().copy();

@@ -1,9 +1,12 @@
 package io.ackrecovery.lines;
 
+import static io.ackrecovery.it.support.DirectSubscription.await;
 import static io.ackrecovery.it.support.TransactionClient.SUBSCRIPTION;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.Multiset;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Interception;
 import io.ackrecovery.it.support.Pause;
@@ -12,21 +15,27 @@ import io.ackrecovery.it.support.SharedCluster;
 import io.ackrecovery.it.support.SharedCluster.ForStock;
 import io.ackrecovery.it.support.SubscriptionLogs;
 import io.ackrecovery.it.support.TransactionClient;
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.apache.bookkeeper.mledger.ManagedLedgerException.MetaStoreException;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
 import org.apache.bookkeeper.mledger.impl.MetaStore.MetaStoreCallback;
 import org.apache.commons.lang3.function.Failable;
+import org.apache.pulsar.broker.service.AbstractTopic;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
+import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
 import org.apache.pulsar.client.admin.PulsarAdminException;
 import org.apache.pulsar.client.admin.Topics;
 import org.apache.pulsar.client.api.Consumer;
+import org.apache.pulsar.client.api.MessageId;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -35,6 +44,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The metadata store fails while a subscription is being deleted. Pulsar has closed the subscription's handle by then. */
 @ExtendWith(SharedCluster.class)
@@ -48,7 +58,31 @@ class FailedDeletionIT {
     /** The managed ledgers whose metadata or cursors are removed only when the future completes. */
     private static final Map<Object, CompletableFuture<Void>> HELD = new ConcurrentHashMap<>();
 
+    /** By the name of the log. */
+    private static final Map<Object, HeldOpen> HELD_OPENS = new ConcurrentHashMap<>();
+
+    /** The managed ledgers whose metadata was to be removed, once for each request. */
+    private static final Multiset<Object> REMOVALS = ConcurrentHashMultiset.create();
+
     private static RunningBroker broker;
+
+    /** The request with which the next open of a log reads its metadata, or creates it. */
+    private static final class HeldOpen {
+        final CompletableFuture<Void> requested = new CompletableFuture<>();
+        final CompletableFuture<Void> released = new CompletableFuture<>();
+        final CompletableFuture<Void> answered = new CompletableFuture<>();
+
+        void hold(Object store, Method method, Object[] arguments) {
+            int last = arguments.length - 1;
+            arguments[last] = Interception.wrap(MetaStoreCallback.class, arguments[last], (callback, call, answer) -> {
+                answered.complete(null);
+                return Interception.proceed(callback, call, answer);
+            });
+            Future<?> unused =
+                    released.thenRun(() -> Failable.run(() -> Interception.proceed(store, method, arguments)));
+            requested.complete(null);
+        }
+    }
 
     /** What the subscription's recovery does when the deletion begins. */
     enum Recovery {
@@ -64,6 +98,15 @@ class FailedDeletionIT {
                 "store",
                 broker.broker().getDefaultManagedLedgerFactory(),
                 (store, method, arguments) -> {
+                    if (method.getName().equals("removeManagedLedger")) {
+                        REMOVALS.add(arguments[0]);
+                    }
+                    boolean mayCreate = method.getName().equals("getManagedLedgerInfo") && arguments[1].equals(true);
+                    HeldOpen open = mayCreate ? HELD_OPENS.remove(arguments[0]) : null;
+                    if (open != null) {
+                        open.hold(store, method, arguments);
+                        return null;
+                    }
                     if (method.getName().matches("removeManagedLedger|asyncRemoveCursor")
                             && HELD.containsKey(arguments[0])) {
                         HELD.get(arguments[0])
@@ -133,11 +176,117 @@ class FailedDeletionIT {
         topics().deleteSubscription(topic, SUBSCRIPTION);
 
         assertThat(topics().getSubscriptions(topic)).isEmpty();
-        assertThat(broker.broker()
-                        .getDefaultManagedLedgerFactory()
-                        .asyncExists(log)
-                        .get())
-                .isFalse();
+        assertThat(exists(log)).isFalse();
+    }
+
+    @ParameterizedTest(name = "before the cursor is deleted: {0}")
+    @ValueSource(booleans = {false, true})
+    void aLogThatTheReplacementCreatesAgainIsDeleted(boolean isBeforeCursor) throws Exception {
+        String topic = TOPICS + "orphan-" + isBeforeCursor;
+        String log = SubscriptionLogs.name(topic);
+        HeldOpen open = new HeldOpen();
+        CompletableFuture<Void> cursorDeletion = new CompletableFuture<>();
+        CompletableFuture<Void> repeated = deleteLogWhileReplacementOpensIt(topic, open, cursorDeletion);
+        PersistentSubscription replacement = broker.subscription(topic);
+
+        if (isBeforeCursor) {
+            open.released.complete(null);
+            Pause.until(((PendingAckHandleImpl) replacement.getPendingAckHandle())::checkIfReady);
+        }
+        cursorDeletion.complete(null);
+        await(repeated);
+        Pause.until(((PendingAckHandleImpl) replacement.getPendingAckHandle())::checkIfClose);
+        open.released.complete(null);
+        await(open.answered);
+
+        Pause.until(() -> !exists(log));
+        assertThat(topics().getSubscriptions(topic)).isEmpty();
+    }
+
+    @ParameterizedTest(name = "of a namesake: {0}")
+    @ValueSource(booleans = {false, true})
+    void theLogOfANewSubscriptionStays(boolean isNamesake) throws Exception {
+        String base = TOPICS + "recreated-" + isNamesake;
+        Namesake deleted = Namesake.first(broker, base);
+        Namesake created = isNamesake ? Namesake.second(broker, base) : deleted;
+        HeldOpen open = new HeldOpen();
+        CompletableFuture<Void> cursorDeletion = new CompletableFuture<>();
+        CompletableFuture<Void> repeated = deleteLogWhileReplacementOpensIt(deleted.topic(), open, cursorDeletion);
+        PersistentSubscription replacement = broker.subscription(deleted.topic());
+        cursorDeletion.complete(null);
+        await(repeated);
+        Pause.until(((PendingAckHandleImpl) replacement.getPendingAckHandle())::checkIfClose);
+
+        topics().createSubscription(created.topic(), created.name(), MessageId.latest);
+        open.released.complete(null);
+        created.acknowledge(broker.client().begin());
+
+        assertThat(REMOVALS.count(SubscriptionLogs.name(deleted.topic()))).isOne();
+        broker.unload(created.topic());
+        assertThat(created.delivered()).isEmpty();
+    }
+
+    /** Returns the repeated deletion, which then waits to delete the cursor. */
+    private static CompletableFuture<Void> deleteLogWhileReplacementOpensIt(
+            String topic, HeldOpen open, CompletableFuture<Void> cursorDeletion) throws Exception {
+        String log = SubscriptionLogs.name(topic);
+        acknowledgeFirstOfTwo(topic);
+        broker.unload(topic);
+        loadUntilOpeningIsRetried(topic);
+        HELD_OPENS.put(log, open);
+        HELD.put(log, open.requested);
+        HELD.put(broker.loaded(topic).getManagedLedger().getName(), cursorDeletion);
+        CompletableFuture<Void> repeated = deleteForcefullyTwice(topic);
+        await(open.requested);
+        Pause.until(() -> !exists(log));
+        return repeated;
+    }
+
+    private static boolean exists(String log) throws Exception {
+        return broker.broker()
+                .getLocalMetadataStore()
+                .get("/managed-ledgers/" + log)
+                .get()
+                .isPresent();
+    }
+
+    /** The replacements of several subscriptions take that lock at the same moment. */
+    @ParameterizedTest(name = "force: {0}")
+    @ValueSource(booleans = {false, true})
+    void aConflictForTheLockOfTheTopicDisturbsNoOtherConsumer(boolean force) throws Exception {
+        String topic = TOPICS + "conflict-" + force;
+        acknowledgeFirstOfTwo(topic);
+        broker.unload(topic);
+        loadUntilOpeningIsRetried(topic);
+        PersistentTopic loaded = broker.loaded(topic);
+        AtomicInteger writers = new AtomicInteger();
+        @SuppressWarnings("serial") // Never serialized.
+        ReentrantReadWriteLock lock = new ReentrantReadWriteLock() {
+            @Override
+            public WriteLock writeLock() {
+                writers.incrementAndGet();
+                return super.writeLock();
+            }
+        };
+        try (Consumer<Integer> other = broker.client().subscribe(topic, "other")) {
+            Interception.setField(AbstractTopic.class, "lock", loaded, lock);
+            lock.readLock().lock();
+            try {
+                assertThatThrownBy(() -> topics().deleteSubscription(topic, SUBSCRIPTION, force))
+                        .isInstanceOf(PulsarAdminException.class);
+                Pause.until(() -> writers.get() > 1);
+            } finally {
+                lock.readLock().unlock();
+            }
+            FAILING.remove(SubscriptionLogs.name(topic));
+
+            try (Consumer<Integer> consumer =
+                    broker.client().subscribeAsync(topic).get(30, TimeUnit.SECONDS)) {
+                assertThat(broker.client().deliveredBeforeNext(consumer)).containsExactly(1);
+            }
+            assertThat(broker.loaded(topic)).isSameAs(loaded);
+            assertThat(other.getLastDisconnectedTimestamp()).isZero();
+        }
     }
 
     /** Pulsar sets no fence for a second forced deletion, so the subscription is replaced while that deletion runs. */
