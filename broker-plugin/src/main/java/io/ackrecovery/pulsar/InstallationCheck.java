@@ -167,7 +167,7 @@ final class InstallationCheck {
                             "warning",
                             "No supervised " + provider.recovery() + " with " + setting
                                     + (setting.equals(Provider.KAFKA)
-                                            ? ", except for topics with stored skips or losses"
+                                            ? ", except for topics with stored skips or losses, and marked ones"
                                             : "")
                                     + "; repair refuses to run"));
             Compatibility.ofBroker()

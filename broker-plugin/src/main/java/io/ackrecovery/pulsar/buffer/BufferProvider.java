@@ -77,7 +77,7 @@ public final class BufferProvider implements TransactionBufferProvider {
         boolean hasKafka = Provider.hasKafka(broker.getConfiguration());
         if (hasKafka && !reportedKafka.getAndSet(true)) {
             LOG.warn(
-                    "The recovery of transaction buffers is not supervised: with {}, Pulsar recovers the topics that have no stored skips or losses",
+                    "The recovery of transaction buffers is not supervised: with {}, Pulsar recovers the topics that have no mark, stored skips or losses",
                     Provider.KAFKA);
         }
         SupervisedTransactionBuffer buffer = new GuardedBuffer(

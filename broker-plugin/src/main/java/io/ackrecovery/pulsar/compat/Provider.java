@@ -51,7 +51,7 @@ public enum Provider {
         return ownClass.equals(configuredClass(conf));
     }
 
-    /** With a Kafka protocol handler, {@link #BUFFERS} still recovers the topics that have stored skips or losses. */
+    /** With a Kafka protocol handler, {@link #BUFFERS} still recovers the topics with a mark, skips or losses. */
     public boolean isActive(ServiceConfiguration conf) {
         return isOurs(conf) && obstacle(conf).isEmpty();
     }

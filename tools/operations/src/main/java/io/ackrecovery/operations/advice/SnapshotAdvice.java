@@ -9,7 +9,10 @@ import java.util.List;
 
 /** The part of {@link Advice} about snapshot topics. For lost disks, {@link BookieAdvice} applies instead. */
 public final class SnapshotAdvice {
-    /** Unless this condition holds, a broker ignores the property that marks a topic as having transactions. */
+    /**
+     * Other buffers ignore the property that marks a topic as having transactions. Next to a Kafka protocol handler, it
+     * makes each load read a whole topic that has only Kafka transactions.
+     */
     private static final String PRECONDITION = "every broker has the plug-in's transaction buffer,"
             + " and none has brokerEntryPayloadProcessors or a Kafka protocol handler";
 
