@@ -16,6 +16,7 @@ import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.logs.Topics;
+import io.ackrecovery.pulsar.metadata.OwnNodes;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
@@ -62,7 +63,7 @@ final class TopicLosses {
         this.recent = recent;
         ledgers = topic.getManagedLedger();
         lastMessage = new LastMessage(topic, entry -> readers().isGone(entry));
-        stored = new StoredLosses(topic.getBrokerService().getPulsar().getLocalMetadataStore());
+        stored = new StoredLosses(OwnNodes.of(topic.getBrokerService().getPulsar()));
         Optional.ofNullable(recent.get(ledgers.getName()))
                 .ifPresent(known -> new TopicReaders(topic, known, watched).acknowledgeInAdvance());
     }

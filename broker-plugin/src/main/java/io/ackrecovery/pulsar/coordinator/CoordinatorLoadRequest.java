@@ -20,6 +20,7 @@ import io.ackrecovery.pulsar.logs.LoadRequest.OpenLog;
 import io.ackrecovery.pulsar.logs.LogCloser;
 import io.ackrecovery.pulsar.logs.OwnerCalls;
 import io.ackrecovery.pulsar.logs.TxnIds;
+import io.ackrecovery.pulsar.metadata.OwnNodes;
 import io.ackrecovery.pulsar.runtime.BrokerSupervision;
 import io.ackrecovery.store.LogRecovery;
 import io.ackrecovery.store.TransactionRecovery;
@@ -236,7 +237,7 @@ final class CoordinatorLoadRequest implements LoadRequest {
         OptionalLong first = ruling.firstLost();
         return first.isEmpty() || answer.isDone()
                 ? CompletableFuture.completedFuture(ruling)
-                : new StoredLosses(broker.getLocalMetadataStore())
+                : new StoredLosses(OwnNodes.of(broker))
                         .update(
                                 log,
                                 known -> known.ends().containsKey(ledger)
@@ -409,7 +410,7 @@ final class CoordinatorLoadRequest implements LoadRequest {
 
         @Override
         public CompletionStage<PendingAckLog> read(Set<Long> abandoned) {
-            StoredLosses stored = new StoredLosses(broker.getLocalMetadataStore());
+            StoredLosses stored = new StoredLosses(OwnNodes.of(broker));
             return stored.of(log)
                     .thenCompose(found -> calls.supply(() -> {
                         StaleNodes stale = StaleNodes.of(parts);

@@ -20,6 +20,7 @@ import io.ackrecovery.pulsar.logs.ForgottenTransactions;
 import io.ackrecovery.pulsar.logs.LoadRequest;
 import io.ackrecovery.pulsar.logs.StoredDecisions;
 import io.ackrecovery.pulsar.logs.StoredKeptIds;
+import io.ackrecovery.pulsar.metadata.OwnNodes;
 import io.ackrecovery.pulsar.runtime.BrokerSupervisions;
 import io.ackrecovery.store.CoordinatorTransactions;
 import io.ackrecovery.store.CoordinatorTransactions.Unfinished;
@@ -117,18 +118,18 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
             Timer timer) {
         super(id, factory, config, writer, timer, StockInternals.coordinatorWriterMetrics());
         String log = LogKind.logOfCoordinator(id.getId());
-        ids = new TransactionNumbers(log, new StoredLosses(broker.getLocalMetadataStore()));
+        ids = new TransactionNumbers(log, new StoredLosses(OwnNodes.of(broker)));
         config.setManagedLedgerInterceptor(ids);
         decisions = StoredDecisions.of(broker);
         commits = new StoredCommits(decisions);
         keptIds = StoredKeptIds.of(broker, id.getId());
-        usedLedger = new UsedLedger(broker.getLocalMetadataStore(), log);
+        usedLedger = new UsedLedger(OwnNodes.of(broker), log);
         firstAppends = new FirstAppends(
                 log,
                 usedLedger::replaceBy,
                 () -> released,
                 delay -> CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run));
-        forgotten = new ForgottenTransactions(broker.getLocalMetadataStore(), id.getId());
+        forgotten = new ForgottenTransactions(OwnNodes.of(broker), id.getId());
         tracker = new Tracker(recovered);
         Set<Guard> guards = BrokerSupervisions.guards(broker);
         Duration requestTimeout =

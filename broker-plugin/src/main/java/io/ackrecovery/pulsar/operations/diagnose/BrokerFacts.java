@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param outsideCluster the id of this broker if it has clustering enabled and is in no cluster; otherwise null
  * @param certificate null without TLS in the cluster
  * @param stuck null unless {@link StuckConnections} has found any
+ * @param metadata null unless a request for the plug-in's own data has stalled
  */
 record BrokerFacts(
         List<RecoveryFacts> coordinators,
@@ -27,7 +28,8 @@ record BrokerFacts(
         List<Full> full,
         @Nullable String outsideCluster,
         @Nullable Certificate certificate,
-        @Nullable Stuck stuck) {
+        @Nullable Stuck stuck,
+        @Nullable MetadataFacts metadata) {
 
     BrokerFacts(
             List<RecoveryFacts> coordinators,
@@ -36,7 +38,7 @@ record BrokerFacts(
             Transactions transactions,
             List<String> bypassedGuards,
             List<Full> full) {
-        this(coordinators, groups, recoveries, transactions, bypassedGuards, null, full, null, null, null);
+        this(coordinators, groups, recoveries, transactions, bypassedGuards, null, full, null, null, null, null);
     }
 
     BrokerFacts with(StorageFacts found) {
@@ -50,7 +52,8 @@ record BrokerFacts(
                 full,
                 outsideCluster,
                 certificate,
-                stuck);
+                stuck,
+                metadata);
     }
 
     BrokerFacts with(List<RecoveryFacts> ofCoordinators, List<RecoveryGroup> others) {
@@ -64,7 +67,8 @@ record BrokerFacts(
                 full,
                 outsideCluster,
                 certificate,
-                stuck);
+                stuck,
+                metadata);
     }
 
     BrokerFacts with(Stuck found) {
@@ -78,7 +82,8 @@ record BrokerFacts(
                 full,
                 outsideCluster,
                 certificate,
-                found);
+                found,
+                metadata);
     }
 
     /** A broker, and the running bookies to which it no longer connects. */

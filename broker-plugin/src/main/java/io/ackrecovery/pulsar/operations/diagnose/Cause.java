@@ -39,6 +39,9 @@ enum Cause {
     BROKERS_MISSING(
             "It is not known whether the clients of {a broker|some brokers} are served.",
             "docs/diagnose.md#the-pulsar-cluster"),
+    METADATA_AWAITED(
+            "Loads and consumers on {a broker|some brokers} can be blocked.",
+            "docs/operations.md#the-metadata-store-does-not-serve-a-request"),
     BOOKIES_DOWN("Clients can be blocked, because {a bookie is|bookies are} down.", "docs/lost-disk.md"),
     BOOKIES_EMPTIED(
             "Confirmed messages can be lost, because {a bookie|bookies} may have come back empty.",
@@ -63,6 +66,9 @@ enum Cause {
     LEDGERS_UNREADABLE(
             "Clients that need unreadable data are blocked, now or at the next load.",
             "docs/operations.md#a-ledger-stays-unavailable"),
+    METADATA_NOT_STORED(
+            "{A broker|Some brokers} cannot store data of Ack Recovery, for which no client waits.",
+            "docs/operations.md#the-metadata-store-does-not-serve-a-request"),
     GUARDS_BYPASSED("Subscriptions can have defects of a stock broker again.", "docs/upgrading.md#upgrade-pulsar"),
     CERTIFICATE_EXPIRED(
             "A broker that restarts can be kept out of the cluster of Ack Recovery.",

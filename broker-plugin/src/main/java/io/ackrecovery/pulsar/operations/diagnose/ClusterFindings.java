@@ -31,6 +31,7 @@ record ClusterFindings(ClusterFacts seen) {
         if (!seen.missing().isEmpty()) {
             found.add(missingBrokers());
         }
+        new MetadataFindings(seen).awaited().ifPresent(found::add);
         seen.bookies().ifPresent(bookies -> found.addAll(bookies(bookies)));
         if (!seen.stuck().isEmpty()) {
             found.add(stuckConnections(seen.stuck()));
@@ -60,6 +61,7 @@ record ClusterFindings(ClusterFacts seen) {
                 .forEach(group -> found.add(recoveries(group)));
         found.addAll(new StorageFindings(seen).all());
         found.addAll(new HeldTopicFindings(seen).all());
+        new MetadataFindings(seen).others().ifPresent(found::add);
         bypassedGuards().ifPresent(found::add);
         found.addAll(new MembershipFindings(seen, Instant.ofEpochMilli(now)).all());
         return found;

@@ -12,6 +12,7 @@ import io.ackrecovery.pulsar.cluster.BrokerPeers;
 import io.ackrecovery.pulsar.guard.BypassedGuards;
 import io.ackrecovery.pulsar.logs.CleanUps;
 import io.ackrecovery.pulsar.logs.TxnIds;
+import io.ackrecovery.pulsar.metadata.MetadataRequests;
 import io.ackrecovery.pulsar.operations.diagnose.BrokerFacts.Held;
 import io.ackrecovery.pulsar.operations.diagnose.BrokerFacts.Sample;
 import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorAnswer;
@@ -83,7 +84,11 @@ record LocalSummary(
                                         .map(peers -> node.name())
                                         .orElse(null),
                                 certificate().orElse(null),
-                                null),
+                                null,
+                                MetadataFacts.of(
+                                                broker.getBrokerId(),
+                                                MetadataRequests.of(broker).stalled())
+                                        .orElse(null)),
                         thread);
     }
 

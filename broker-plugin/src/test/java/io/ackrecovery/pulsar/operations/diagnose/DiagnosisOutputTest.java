@@ -1,5 +1,7 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
+import static io.ackrecovery.pulsar.metadata.MetadataRequests.Kind.READ;
+import static io.ackrecovery.pulsar.metadata.MetadataRequests.Kind.WRITE;
 import static io.ackrecovery.pulsar.operations.diagnose.FakeSources.NOW;
 import static io.ackrecovery.pulsar.operations.diagnose.FakeSources.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,6 +22,8 @@ import io.ackrecovery.operations.bookies.CopyFacts;
 import io.ackrecovery.operations.bookies.EmptiedBookies;
 import io.ackrecovery.operations.hanging.Fact;
 import io.ackrecovery.pulsar.logs.LastSteps;
+import io.ackrecovery.pulsar.metadata.MetadataRequests.Request;
+import io.ackrecovery.pulsar.metadata.MetadataRequests.Stalled;
 import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.Consumers;
 import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.Hold;
 import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.State;
@@ -235,6 +239,7 @@ class DiagnosisOutputTest {
                         List.of(),
                         null,
                         authority,
+                        null,
                         null)));
     }
 
@@ -381,6 +386,14 @@ class DiagnosisOutputTest {
                         List.of("bk1:3181"), List.of("bk1:3181"), 3, 0, List.of(), List.of(), null)));
             case TOO_FEW_BOOKIES -> metadata(new BookieFacts(1, List.of("bk1:3181"), List.of(), 2), 2);
             case TOO_FEW_RACKS -> metadata(WITHOUT_RACKS, 2);
+            case METADATA_AWAITED ->
+                cluster(stalled(new Stalled(new Request(READ, "/ack-recovery/kept-open/3"), 20_000, null, false)));
+            case METADATA_NOT_STORED ->
+                cluster(stalled(new Stalled(
+                        new Request(WRITE, "/ack-recovery/used-ledgers/3"),
+                        90_000,
+                        "MetadataStoreException: NoAuth",
+                        true)));
             case CONNECTION_STUCK -> cluster(quiet.with(STUCK));
             case POLICIES_UNRESOLVED ->
                 loaded(List.of(withoutPolicies("No offloader found for driver 's3'")), List.of());
@@ -504,7 +517,27 @@ class DiagnosisOutputTest {
                 full,
                 outside,
                 expiry == null ? null : new BrokerFacts.Certificate(OWNER.broker(), "CN=node1", expiry, false),
+                null,
                 null);
+    }
+
+    /** Passes through JSON, like the answer of another broker. */
+    private static BrokerFacts stalled(Stalled... requests) {
+        MetadataFacts metadata =
+                MetadataFacts.of(OWNER.broker(), List.of(requests)).orElseThrow();
+        BrokerFacts facts = new BrokerFacts(
+                List.of(),
+                List.of(),
+                1,
+                BrokerFacts.Transactions.NONE,
+                List.of(),
+                null,
+                List.of(),
+                null,
+                null,
+                null,
+                metadata);
+        return Json.read(Json.tree(facts), BrokerFacts.class).orElseThrow();
     }
 
     private Record cluster(BrokerFacts... brokers) {
