@@ -128,12 +128,22 @@ record BrokerCaller(
         } catch (RuntimeException invalid) {
             return CompletableFuture.completedStage(false);
         }
-        return inNamespace(
-                name.getNamespaceObject(),
-                () -> confirmed(
-                        authorization().allowTopicOperationAsync(name, TopicOperation.GET_STATS, authentication),
-                        (role, credentials) -> authorization()
-                                .allowTopicOperationAsync(name, TopicOperation.GET_STATS, role, credentials)));
+        return inNamespace(name.getNamespaceObject(), () -> allows(name, TopicOperation.GET_STATS));
+    }
+
+    /** A monitoring role has no such right by itself. */
+    @Override
+    public CompletionStage<Boolean> mayConsume(String topic) {
+        ServiceConfiguration conf = broker.getConfiguration();
+        return conf.isAuthenticationEnabled() && conf.isAuthorizationEnabled()
+                ? orUnavailable(() -> allows(TopicName.get(topic), TopicOperation.CONSUME))
+                : CompletableFuture.completedStage(true);
+    }
+
+    private CompletableFuture<Boolean> allows(TopicName topic, TopicOperation operation) {
+        return confirmed(
+                authorization().allowTopicOperationAsync(topic, operation, authentication),
+                (role, credentials) -> authorization().allowTopicOperationAsync(topic, operation, role, credentials));
     }
 
     /** A namespace has no statistics, so this asks what {@code pulsar-admin topics list} asks. */

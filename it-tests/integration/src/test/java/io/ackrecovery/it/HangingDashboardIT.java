@@ -51,7 +51,9 @@ class HangingDashboardIT {
             Pause.until(() -> browser.text("#hanging code").equals(command));
             assertThat(browser.text("#hanging"))
                     .contains(
-                            transaction + " is unknown to its coordinator, open for at least",
+                            transaction + " is unknown to its coordinator, open for ",
+                            "sent its first message to " + TOPIC,
+                            "It has no key.",
                             "public/default/<i>orders: holds back all messages",
                             "Both ends may be wrong.",
                             "uncommitted",

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A preview and its skip say when the lost data was sent. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
@@ -83,7 +83,7 @@ class GapTimesIT {
 
     /** The ledgers of the topic and the coordinator are the first that their replays need. */
     @ParameterizedTest
-    @EnumSource(names = {"SUBSCRIPTION", "TOPIC", "COORDINATOR"})
+    @ValueSource(strings = {"SUBSCRIPTION", "TOPIC", "COORDINATOR"})
     @Order(Order.DEFAULT + 1)
     void eachKindOfLogHasARange(LostLedger log) throws Exception {
         Instant before = Instant.now();

@@ -146,7 +146,7 @@ record LocalSummary(
                         each.participants().isEmpty()
                                 ? ""
                                 : each.participants().get(0).topic(),
-                        checked - each.ageInMillis()));
+                        checked - each.shownAge()));
         Set<String> listed = report.transactions().stream()
                 .map(HangingReport.Hanging::transaction)
                 .collect(Collectors.toSet());

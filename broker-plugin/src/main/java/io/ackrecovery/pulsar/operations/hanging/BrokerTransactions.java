@@ -36,6 +36,7 @@ import io.ackrecovery.pulsar.operations.hanging.ending.Ending;
 import io.ackrecovery.pulsar.operations.hanging.ending.InDoubtCommands;
 import io.ackrecovery.pulsar.operations.hanging.evidence.EvidenceSearch;
 import io.ackrecovery.pulsar.operations.hanging.evidence.Examination;
+import io.ackrecovery.pulsar.operations.hanging.evidence.FirstMessages;
 import io.ackrecovery.pulsar.operations.hanging.evidence.FullSearches;
 import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionEvidence;
 import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionLookup;
@@ -96,6 +97,7 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
     private final TransactionDoubts doubts;
     private final EvidenceSearch search;
     private final FullSearches searches;
+    private final FirstMessages firstMessages;
     private final BrokerCheck check;
     private final AbsentCoordinators absent;
     private final OnDemandCheck onDemand;
@@ -152,6 +154,7 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
                 coordinators::findAgain,
                 settings.maxSearchEntries());
         searches = new FullSearches(unloaded, clocks);
+        firstMessages = new FirstMessages(thread, clock);
         check = new BrokerCheck(
                 settings, clocks, coordinators, search, new LongTransactions(broker.getLocalMetadataStore(), calls));
         absent = new AbsentCoordinators(coordinators, search, recovering);
@@ -230,7 +233,8 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
         CompletableFuture<HangingReport> checked = check.run(open)
                 .thenCombine(
                         absent.check(open, clocks.wall()),
-                        (found, stored) -> stored.addTo(found.withNotExamined(notExamined)));
+                        (found, stored) -> stored.addTo(found.withNotExamined(notExamined)))
+                .thenComposeAsync(found -> firstMessages.addTo(found, () -> open), thread);
         return checked.thenCombine(OnDemandCheck.stuck(search.locks(), open), (found, stuckNow) -> {
             stuckNow.stream()
                     .filter(each -> !stuck.contains(each))
@@ -288,10 +292,14 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
             if (queuedLook == null) {
                 queuedLook = enqueue(() -> {
                     queuedLook = null;
-                    return onDemand.run(report.off()).thenApply(found -> {
-                        lastLook = new Look(found, clocks.monotonic() + LOOK_COUNTS_FOR.toMillis());
-                        return found;
-                    });
+                    return onDemand.run(report.off())
+                            .thenComposeAsync(
+                                    found -> firstMessages.addTo(found, () -> LoadedParticipant.byTransaction(broker)),
+                                    thread)
+                            .thenApply(found -> {
+                                lastLook = new Look(found, clocks.monotonic() + LOOK_COUNTS_FOR.toMillis());
+                                return found;
+                            });
                 });
             }
             return queuedLook;
@@ -355,7 +363,7 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
     public CompletionStage<EndPreview> preview(String transaction, List<String> topics) {
         TxnID id = Requests.transaction(transaction);
         List<String> names = Requests.topics(topics);
-        return command(() -> examine(id, names).thenApply(this::describe));
+        return command(() -> examine(id, names).thenCompose(this::describe));
     }
 
     @Override
@@ -392,7 +400,7 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
     }
 
     private CompletableFuture<EndPreview> end(Examination found, TransactionRequest request, Decision decision) {
-        EndPreview before = describe(found);
+        CompletableFuture<EndPreview> before = describe(found);
         return new Ending(found, request, decision, coordinators, search)
                 .run(clocks.wall())
                 .whenCompleteAsync(
@@ -401,7 +409,7 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
                             lastLook = null;
                         },
                         thread)
-                .thenApply(ended -> before);
+                .thenCompose(ended -> before);
     }
 
     private CompletableFuture<Examination> examine(TxnID id, List<String> topics) {
@@ -415,9 +423,12 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
         });
     }
 
-    private EndPreview describe(Examination found) {
-        return found.preview(
+    private CompletableFuture<EndPreview> describe(Examination found) {
+        EndPreview preview = found.preview(
                 broker(), coordinators.local().containsKey(found.transaction().getMostSigBits()));
+        return firstMessages
+                .of(found.transaction(), found.holders())
+                .thenApply(first -> first.map(preview::with).orElse(preview));
     }
 
     private <T> CompletionStage<T> command(Supplier<CompletableFuture<T>> steps) {

@@ -1,5 +1,6 @@
 package io.ackrecovery.admin.brokers;
 
+import io.ackrecovery.admin.hanging.MessageKeys;
 import io.ackrecovery.admin.recoveries.Addressed;
 import io.ackrecovery.admin.recoveries.Answer;
 import io.ackrecovery.admin.recoveries.Caller;
@@ -149,7 +150,9 @@ public final class Brokers {
             String target = Forwarding.target(broker, request, link);
             String method = isCommand ? "POST" : "GET";
             reply = within(timeout, slots.run(broker, () -> link.send(broker, method, target, request.body())))
-                    .thenApply(response -> Reply.of(broker, response));
+                    .thenApply(response -> Reply.of(broker, response))
+                    .thenCompose(received -> MessageKeys.forCaller(request.caller(), received.answer())
+                            .thenApply(answer -> new Reply(answer, received.bytes())));
         }
         return reply.exceptionally(failure -> Reply.failed(broker, isCommand, failure));
     }

@@ -40,11 +40,14 @@ public record Forwarding(String broker, Request request, Optional<Origin> origin
     /** A second value of {@link #CHECKS}, without which a broker that authorizes answers no read. */
     private static final String READS = "reads";
 
+    /** A further value, with which the sender promises to check its caller's right to keys. 2.0.0 does not send it. */
+    private static final String KEYS = "keys";
+
     /** The longest name of a caller. It leaves room for the sender in a line of the audit log. */
     private static final int MAX_CALLER = 256;
 
     /** What the sender says about its caller. It can only reduce the sender's own rights. */
-    public record Origin(String caller, Checks checks, boolean authorizesReads) {}
+    public record Origin(String caller, Checks checks, boolean authorizesReads, boolean checksKeys) {}
 
     /** Empty unless the path addresses a broker. Throws a {@link Refusal} if the request is malformed. */
     public static Optional<Forwarding> parse(Request received) {
@@ -58,6 +61,7 @@ public record Forwarding(String broker, Request request, Optional<Origin> origin
         }
         Checks checks = TermNames.parse(Checks.class, received.parameter(CHECKS))
                 .orElseThrow(() -> new Refusal(400, "this path is for brokers; use /api/v1/brokers/ID/PATH"));
+        List<String> promised = received.parameters().getOrDefault(CHECKS, List.of());
         Map<String, List<String>> parameters = new HashMap<>(received.parameters());
         List.of(TO, PATH, CALLER, CHECKS).forEach(parameters::remove);
         return Optional.of(new Forwarding(
@@ -66,7 +70,8 @@ public record Forwarding(String broker, Request request, Optional<Origin> origin
                 Optional.of(new Origin(
                         shortened(received.parameter(CALLER)),
                         checks,
-                        received.parameters().getOrDefault(CHECKS, List.of()).contains(READS)))));
+                        promised.contains(READS),
+                        promised.contains(KEYS)))));
     }
 
     private static Request unwrap(Request received, List<String> below, Map<String, List<String>> parameters) {
@@ -93,6 +98,7 @@ public record Forwarding(String broker, Request request, Optional<Origin> origin
         if (sender.authorizesReads()) {
             target.add(pair(CHECKS, READS));
         }
+        target.add(pair(CHECKS, KEYS));
         if (request.method().equals("POST")) {
             target.add(pair(CALLER, shortened(request.caller().name())));
         }
@@ -138,7 +144,7 @@ public record Forwarding(String broker, Request request, Optional<Origin> origin
                 request.path(),
                 request.parameters(),
                 request.body(),
-                new Addressed(sender, name),
+                new Addressed(sender, name, origin.map(Origin::checksKeys).orElse(true)),
                 request.forgeable());
     }
 }

@@ -1,6 +1,7 @@
 package io.ackrecovery.admin.diagnose;
 
 import io.ackrecovery.admin.brokers.Brokers;
+import io.ackrecovery.admin.hanging.MessageKeys;
 import io.ackrecovery.admin.recoveries.Addressed;
 import io.ackrecovery.admin.recoveries.Answer;
 import io.ackrecovery.admin.recoveries.Caller;
@@ -83,7 +84,9 @@ public record DiagnosisRequests(Optional<Diagnoses> diagnoses, Optional<Brokers>
     }
 
     public CompletionStage<Answer> topicFacts(Request request) {
-        return here().topicFacts(topic(request), subscription(request)).thenApply(Answer::ok);
+        return MessageKeys.forCaller(
+                request.caller(),
+                here().topicFacts(topic(request), subscription(request)).thenApply(Answer::ok));
     }
 
     public CompletionStage<Answer> coordinatorFacts(Request request) {

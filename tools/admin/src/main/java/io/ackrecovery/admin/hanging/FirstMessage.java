@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The first message of an open transaction in one topic, as JSON; openapi.json explains the fields. An answer must have
- * it in a field named {@code firstMessage}, where {@code MessageKeys} finds it.
+ * it in a field named {@code firstMessage}, where {@link MessageKeys} finds it.
  *
  * @param ageInMillis by the producer's clock, so it must decide nothing
  */

@@ -85,6 +85,11 @@ public record HangingReport(
                     null);
         }
 
+        /** In milliseconds. Can be by a producer's clock, so it is only for people. */
+        public long shownAge() {
+            return firstMessage == null ? ageInMillis : Math.max(ageInMillis, firstMessage.ageInMillis());
+        }
+
         public Hanging with(FirstMessage first) {
             return new Hanging(
                     transaction,

@@ -115,7 +115,7 @@ public record HangingRequests(Optional<HangingTransactions> transactions) {
         request.allowParameters(List.of(BROKER));
         String broker = request.parameter(BROKER);
         if (broker.isEmpty() || broker.equals(here().broker())) {
-            return answer.apply(here());
+            return MessageKeys.forCaller(request.caller(), answer.apply(here()));
         }
         String path = request.path().stream().map(HangingRequests::encode).collect(Collectors.joining("/"));
         return here().locate(broker, request.caller())

@@ -18,4 +18,9 @@ public record OnBehalfOf(Caller client) implements Caller {
     public CompletionStage<Void> require(Need need) {
         return client.require(need);
     }
+
+    @Override
+    public CompletionStage<Boolean> mayConsume(String topic) {
+        return client.mayConsume(topic);
+    }
 }

@@ -33,6 +33,11 @@ public interface Caller {
         return mayReadAll();
     }
 
+    /** Whether it may consume from this topic, and so see the keys of its messages. Must not block. */
+    default CompletionStage<Boolean> mayConsume(String topic) {
+        return CompletableFuture.completedStage(false);
+    }
+
     /** Whether it may list the topics of TENANT/NAMESPACE. Must not block. */
     default CompletionStage<Boolean> mayReadNamespace(String namespace) {
         return mayReadAll();
