@@ -217,13 +217,12 @@ class LostAnswersIT {
     }
 
     @Test
-    @Loses({APPROVED_GAPS, APPROVAL, LOSSES, APPROVAL_DELETION, LOSSES_DELETION})
+    @Loses({APPROVAL, LOSSES, APPROVAL_DELETION, LOSSES_DELETION})
     void aSkipInATopicAndTheDeletionOfThatTopic() throws Exception {
         LostLedger kind = LostLedger.TOPIC;
         kind.create(broker);
         RecoveryResource recovery = new RecoveryResource(broker, kind.recovery());
         try (Producer<Integer> producer = client.producer(kind.topic())) {
-            ANSWERS.lose(APPROVED_GAPS, "/damaged-TOPIC");
             ANSWERS.loseEach(APPROVAL, LOSSES);
 
             recovery.skipAll();

@@ -287,6 +287,9 @@ class TopicRecoveryIT {
 
     @Test
     void onlyASkipApprovesAGap() throws Exception {
+        // The subscription passes the lost ledger, which would then be trimmed.
+        admin.namespaces().setRetention(namespace, new RetentionPolicies(60, 100));
+        Pause.until(() -> broker.loaded(topic).getManagedLedger().getConfig().getRetentionTimeMillis() > 0);
         commitInSecondLedger();
         admin.topics().updateProperties(topic, approvalOfFirstLedger());
         stop();

@@ -30,6 +30,7 @@ enum Cause {
     NO_PERMITS("Consumers of {} get no messages.", "docs/diagnose.md#one-topic"),
     NOT_DISPATCHED("Consumers of {} get no messages.", "docs/diagnose.md#one-topic"),
     NO_CONSUMER("Messages for {} are not delivered.", "docs/diagnose.md#one-topic"),
+    LEDGER_MISSING("Messages of {} may be lost.", "docs/operations.md#a-last-ledger-is-missing"),
     SHARED_LOG(
             "Consumers of {} cannot acknowledge in transactions.",
             "docs/operations.md#subscriptions-with-the-same-log-name"),

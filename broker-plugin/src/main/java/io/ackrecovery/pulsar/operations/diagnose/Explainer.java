@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -125,6 +126,9 @@ record Explainer(Observations seen, long now) {
                 }
             }
         }
+        Optional.ofNullable(partition.missing())
+                .map(MissingLedgerFindings::inTopic)
+                .ifPresent(found::add);
         partition.damage(Kind.SCHEMA).ifPresent(damage -> found.add(new TopicFindings(seen).schema(damage)));
         partition
                 .damage(Kind.COMPACTED)

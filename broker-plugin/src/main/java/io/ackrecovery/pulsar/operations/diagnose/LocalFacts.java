@@ -147,7 +147,8 @@ record LocalFacts(
                         damage.join(),
                         isFenced,
                         untriedCompacted,
-                        stopsNew.join().map(Position::toString).orElse(null)));
+                        stopsNew.join().map(Position::toString).orElse(null),
+                        MissingLedgerFindings.Missing.in(topic).orElse(null)));
     }
 
     /** Never fails. */

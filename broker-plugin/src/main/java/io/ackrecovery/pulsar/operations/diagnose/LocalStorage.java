@@ -111,7 +111,11 @@ final class LocalStorage {
                                 cursors.getNow(CursorSearch.Result.NONE).stuck(),
                                 sampled.suspects(),
                                 List.copyOf(omitted),
-                                cursors.getNow(CursorSearch.Result.NONE).untried()));
+                                cursors.getNow(CursorSearch.Result.NONE).untried(),
+                                topics.stream()
+                                        .flatMap(topic -> MissingLedgerFindings.Missing.in(topic).stream())
+                                        .limit(MAX_LISTED)
+                                        .toList()));
     }
 
     private <T> CompletableFuture<T> orOmitted(

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param suspects the bookies that a sample of ledgers has shown to be down, empty or faulty
  * @param omitted what a failure or a limit has left out, as clauses
  * @param untriedCursors the cursors that stand still beyond the sample
+ * @param missing null in the answer of release 2.0.0
  */
 record StorageFacts(
         List<Symptom> failedLoads,
@@ -21,7 +22,19 @@ record StorageFacts(
         List<StuckCursor> cursors,
         List<String> suspects,
         List<String> omitted,
-        int untriedCursors) {
+        int untriedCursors,
+        @Nullable List<MissingLedgerFindings.Missing> missing) {
+
+    StorageFacts(
+            List<Symptom> failedLoads,
+            List<Symptom> skippedSnapshots,
+            List<Symptom> ledgers,
+            List<StuckCursor> cursors,
+            List<String> suspects,
+            List<String> omitted,
+            int untriedCursors) {
+        this(failedLoads, skippedSnapshots, ledgers, cursors, suspects, omitted, untriedCursors, List.of());
+    }
 
     /**
      * A topic with what is wrong.
@@ -45,7 +58,8 @@ record StorageFacts(
                 cursors,
                 suspects,
                 Stream.concat(omitted.stream(), more.stream()).toList(),
-                untriedCursors);
+                untriedCursors,
+                missing);
     }
 
     Stream<CopyFacts> copies() {

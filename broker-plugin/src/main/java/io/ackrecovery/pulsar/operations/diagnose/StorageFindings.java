@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The findings of the Pulsar cluster about its {@link StorageFacts}. Their counts are lower bounds. */
 record StorageFindings(ClusterFacts seen) {
@@ -57,6 +58,11 @@ record StorageFindings(ClusterFacts seen) {
                         "ledger has entries without a readable copy.",
                         "ledgers have entries without a readable copy.",
                         topic -> BookieAdvice.forUnreadable(Disks.UNKNOWN))
+                .ifPresent(found::add);
+        MissingLedgerFindings.inCluster(seen.storage()
+                        .flatMap(broker -> Stream.ofNullable(broker.missing()))
+                        .flatMap(List::stream)
+                        .toList())
                 .ifPresent(found::add);
         return found;
     }

@@ -139,7 +139,11 @@ record TopicCursor(
         Gap gap = null;
         if (nextLedger != null) {
             Position next = PositionFactory.create(nextLedger, 0);
-            gap = new Gap(log.getPreviousPosition(next).toString(), next.toString(), false, false);
+            gap = new Gap(
+                    log.getPreviousPosition(next).toString(),
+                    next.toString(),
+                    failure.losses().isGone(position),
+                    false);
             lastReadable = PositionFactory.create(entry.getLedgerId(), -1);
         } else if (failure.losses().isGone(position)) {
             Position last = LoadedTopic.before(

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param fenced whether Pulsar keeps the topic loaded although it has fenced it
  * @param untriedCompacted whether it has a compacted ledger that is beyond the sample
  * @param stopsNew the last unreadable entry that is known to stop a new subscription; null if there is none
+ * @param missing null unless its load has found a used ledger missing
  */
 record TopicFacts(
         String topic,
@@ -31,7 +32,8 @@ record TopicFacts(
         List<TopicDamage> damage,
         boolean fenced,
         boolean untriedCompacted,
-        @Nullable String stopsNew) {
+        @Nullable String stopsNew,
+        MissingLedgerFindings.@Nullable Missing missing) {
 
     /** An answer without these lists is refused as one of another format. */
     TopicFacts {
@@ -50,7 +52,20 @@ record TopicFacts(
             List<StorageFacts.StuckCursor> replicators,
             List<TopicDamage> damage,
             boolean fenced) {
-        this(topic, owner, state, recoveries, holds, subscriptions, omitted, replicators, damage, fenced, false, null);
+        this(
+                topic,
+                owner,
+                state,
+                recoveries,
+                holds,
+                subscriptions,
+                omitted,
+                replicators,
+                damage,
+                fenced,
+                false,
+                null,
+                null);
     }
 
     enum State {

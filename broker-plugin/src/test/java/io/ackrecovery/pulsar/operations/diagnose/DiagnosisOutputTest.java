@@ -366,6 +366,23 @@ class DiagnosisOutputTest {
             case NO_PERMITS -> waiting(new Consumers(1, 0, 0, false, 0, SINCE), null);
             case NOT_DISPATCHED -> waiting(READY, null);
             case NO_CONSUMER -> waiting(new Consumers(0, 0, 0, false, 0, 0), null);
+            case LEDGER_MISSING -> {
+                sources.put(new TopicFacts(
+                        TOPIC,
+                        OWNER,
+                        State.LOADED,
+                        List.of(),
+                        List.of(),
+                        List.of(IDLE),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        false,
+                        false,
+                        null,
+                        new MissingLedgerFindings.Missing(TOPIC, List.of(52L))));
+                yield sources.diagnose();
+            }
             case SNAPSHOT_DAMAGED ->
                 snapshots(
                         new SnapshotDamage(

@@ -567,6 +567,7 @@ class ExplainerTest {
                 List.of(),
                 false,
                 true,
+                null,
                 null));
 
         assertThat(cluster.diagnose().checked().toString())

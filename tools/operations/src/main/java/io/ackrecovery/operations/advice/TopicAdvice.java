@@ -47,6 +47,12 @@ public record TopicAdvice(String topic, boolean hasPartitions) {
         return toUnload("Unload the topic.", topic);
     }
 
+    public static Step forMissingLedger() {
+        return Step.of(
+                "Tell the owners of the application. The ledger's messages are lost, and a transaction whose commit"
+                        + " was in it can become aborted in this topic. No command brings them back.");
+    }
+
     public static Step forSharedLog() {
         return Step.of(
                 "Move the consumers of one of the two subscriptions to a new name. Delete the old subscription only after the"

@@ -1,0 +1,59 @@
+package io.ackrecovery.pulsar.operations.diagnose;
+
+import static io.ackrecovery.pulsar.operations.diagnose.Draft.count;
+import static io.ackrecovery.pulsar.operations.diagnose.RecoveryGroup.MAX_EXAMPLES;
+
+import io.ackrecovery.operations.advice.TopicAdvice;
+import io.ackrecovery.pulsar.logs.GivenUpEntries;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.apache.pulsar.broker.service.persistent.PersistentTopic;
+
+/** The findings about topics whose load has found that a used last ledger is missing. Such a load stops nothing. */
+final class MissingLedgerFindings {
+
+    private MissingLedgerFindings() {}
+
+    /** Brokers exchange this as JSON. */
+    record Missing(String topic, List<Long> ledgers) {
+
+        static Optional<Missing> in(PersistentTopic topic) {
+            return topic.getTransactionBuffer() instanceof GivenUpEntries buffer
+                            && !buffer.missingLedgers().isEmpty()
+                    ? Optional.of(new Missing(topic.getName(), buffer.missingLedgers()))
+                    : Optional.empty();
+        }
+
+        private String names() {
+            return ledgers.stream().map(ledger -> "ledger " + ledger).collect(Collectors.joining(" and "));
+        }
+    }
+
+    static Draft inTopic(Missing missing) {
+        return explained(new Draft(Cause.LEDGER_MISSING, "The topic has loaded without " + missing.names() + ".")
+                .in(missing.topic(), null));
+    }
+
+    static Optional<Draft> inCluster(List<Missing> topics) {
+        if (topics.isEmpty()) {
+            return Optional.empty();
+        }
+        Draft draft = new Draft(
+                        Cause.LEDGER_MISSING,
+                        "At least " + count(topics.size(), "topic has", "topics have") + " loaded without a ledger.")
+                .inCluster(topics.size());
+        topics.stream()
+                .sorted(Comparator.comparing(Missing::topic))
+                .limit(MAX_EXAMPLES)
+                .forEach(each -> draft.in(each.topic(), null).detail(each.topic() + ": " + each.names()));
+        return Optional.of(explained(draft));
+    }
+
+    private static Draft explained(Draft draft) {
+        return draft.detail("Such a ledger had entries, and no longer exists. Consumers go on without it.")
+                .ends("at the first load after a new snapshot, unless the topic is terminated", null)
+                .step(TopicAdvice.forMissingLedger());
+    }
+}
