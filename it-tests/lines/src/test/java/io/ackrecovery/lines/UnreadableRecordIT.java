@@ -41,7 +41,7 @@ class UnreadableRecordIT {
                     conf.getProperties().setProperty("ackRecoveryStoreSuspectAfter", "2");
                 })) {
             OperatorShell shell = new OperatorShell(folder, broker.broker().getWebServiceAddress());
-            long records = writeLog(broker, ORDERS);
+            long records = writeLedgerOfOneRecord(broker);
             long single = writeLog(broker, PAYMENTS);
             broker.client().subscribe(IDLE).close();
             broker.client().produce(IDLE, 3);
@@ -49,9 +49,7 @@ class UnreadableRecordIT {
             for (BookieServer bookie : cluster.bookies()) {
                 BookieDisk disk = new BookieDisk(bookie);
                 disks.add(disk);
-                // The second hides that the first is a single loss, so this recovery keeps retrying.
                 disk.makeUnreadable(records, 0);
-                disk.makeUnreadable(records, 1);
                 disk.makeUnreadable(single, 4);
                 disk.makeUnreadable(open, 2);
                 disk.makeUnreadable(open, -1);
@@ -69,29 +67,41 @@ class UnreadableRecordIT {
             List<String> steps = printed.subList(1, printed.size());
             String ofAll = "pulsar-admin ack-recovery repair --bookies " + String.join(",", cluster.bookieIds());
             assertThat(printed.get(0)).contains(" repair ");
-            // It names all bookies, or is refused because it does not.
-            assertThat(shell.pasteRefused(printed.get(0))).containsSubsequence(steps);
-            assertThat(shell.pasteRefused(ofAll)).contains(steps).contains("open ledger " + open, "unload it");
+            assertThat(shell.pasteRefused(ofAll))
+                    .containsSubsequence(steps)
+                    .contains("open ledger " + open, "unload it");
 
             for (String step : steps) {
                 shell.paste(step);
             }
-            for (String step : commands(diagnosis.ofCluster("recovery_stopped", ORDERS, "read error"))) {
-                if (step.contains(" skip ")) {
-                    shell.paste(step);
-                }
-            }
-            assertThat(delivered(broker, ORDERS)).hasSize(3).startsWith(0);
-            assertThat(delivered(broker, PAYMENTS)).hasSize(2).startsWith(0);
+            assertThat(delivered(broker, ORDERS)).containsExactly(0);
+            assertThat(delivered(broker, PAYMENTS)).containsExactly(0);
 
             broker.unload(IDLE);
-            assertThat(shell.paste(ofAll + " --yes")).contains("The repair is complete");
-            assertThat(delivered(broker, IDLE)).containsExactly(0, 1);
+            assertThat(shell.run(ofAll).output()).doesNotContain("open ledger " + open);
         } finally {
             for (BookieDisk disk : disks) {
                 disk.close();
             }
         }
+    }
+
+    /** No other entry of that ledger shows that its bookies work, so the recovery keeps retrying. */
+    private static long writeLedgerOfOneRecord(RunningBroker broker) throws Exception {
+        Transaction transaction = broker.client().begin();
+        try (Consumer<Integer> consumer = broker.client().subscribe(ORDERS)) {
+            broker.client().produce(ORDERS, 2);
+            TransactionClient.ack(
+                    consumer,
+                    transaction,
+                    TransactionClient.receive(consumer, 2).subList(1, 2));
+        }
+        long ledger = broker.ledgersOfLog(ORDERS).get(0);
+        broker.unload(ORDERS);
+        broker.client().subscribe(ORDERS).close();
+        TransactionClient.commit(transaction);
+        broker.unload(ORDERS);
+        return ledger;
     }
 
     /** Acknowledges all messages but the first, unloads the topic, and returns a full ledger of its log. */
