@@ -139,15 +139,17 @@ record LocalFacts(
                         name,
                         self,
                         state,
-                        recoveries.join(),
-                        holds.join(),
-                        delivery.join(),
+                        recoveries.getNow(List.of()),
+                        holds.getNow(List.of()),
+                        delivery.getNow(List.of()),
                         omitted.stream().distinct().toList(),
-                        replicators.join(),
-                        damage.join(),
+                        replicators.getNow(List.of()),
+                        damage.getNow(List.of()),
                         isFenced,
                         untriedCompacted,
-                        stopsNew.join().map(Position::toString).orElse(null),
+                        stopsNew.getNow(Optional.empty())
+                                .map(Position::toString)
+                                .orElse(null),
                         MissingLedgerFindings.Missing.in(topic).orElse(null)));
     }
 
