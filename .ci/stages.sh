@@ -24,6 +24,7 @@ version_set+=,CommandClientsIT,LargeEntriesIT,LateBatchesIT,MetadataStoresIT,Ord
 version_set+=,ClusterPortIT,FailedDeletionIT,FailedReadsIT,LostAnswerReplicationIT,RefusedSubscriptionIT,WallClockIT
 version_set+=,EarlyTerminationIT,FencedTopicIT,FreshStartIT,GivenUpEndIT,LostAnswersIT,RemediesIT,UnservedTopicIT
 version_set+=,LeftoversIT
+version_set+=,BlockedConsumersIT,OwnMetadataIT,RightsIT,StockCoordinatorIT
 
 source .ci/passes.sh
 
