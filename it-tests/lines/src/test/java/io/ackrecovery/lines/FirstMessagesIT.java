@@ -167,10 +167,19 @@ class FirstMessagesIT {
         String owner = "brokers/" + second.getBrokerId() + "/";
         for (String role : List.of(Roles.ADMIN, MONITOR, CONSUMING_MONITOR)) {
             assertKey(second, role, "hanging", !role.equals(MONITOR));
-            for (String path : List.of("hanging?scope=brokers", owner + "hanging", owner + "hanging/now")) {
+            for (String path : List.of(
+                    "hanging?scope=brokers",
+                    owner + "hanging",
+                    owner + "hanging/now",
+                    owner + "diagnosis/topic?topic=" + PAYMENTS,
+                    "diagnosis?topic=" + PAYMENTS)) {
                 assertKey(first, role, path, !role.equals(MONITOR));
                 assertKey(second, role, path, !role.equals(MONITOR));
             }
+        }
+        for (PulsarService asked : List.of(first, second)) {
+            assertKey(asked, CONSUMER, "diagnosis?topic=" + PAYMENTS, true);
+            assertKey(asked, PRODUCER, "diagnosis?topic=" + PAYMENTS, false);
         }
         assertThat(finding(get(first, CONSUMING_MONITOR, "hanging?scope=brokers"), binary)
                         .at("/firstMessage/keyKind")
@@ -198,6 +207,16 @@ class FirstMessagesIT {
                         + "' --topics " + PAYMENTS))
                 .contains(SENT, SHOWN_KEY)
                 .containsPattern("Open for [2-6]\\d\\d s by its producer's clock");
+        assertThat(shell.run("pulsar-admin ack-recovery diagnose " + PAYMENTS).output())
+                .contains(SENT, SHOWN_KEY);
+    }
+
+    @Test
+    void auditHasThem(@TempDir Path home) throws Exception {
+        assertThat(new AuditedHanging(brokers.cluster(), home)
+                        .run(Set.of(0, 2), "audit")
+                        .findValuesAsText("firstMessage"))
+                .anySatisfy(text -> assertThat(text).startsWith(SENT).endsWith(SHOWN_KEY));
     }
 
     @Test

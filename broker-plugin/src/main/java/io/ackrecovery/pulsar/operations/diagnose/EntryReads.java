@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.ackrecovery.log.bookkeeper.Positions;
 import io.ackrecovery.log.internal.loss.Losses;
+import io.ackrecovery.operations.account.MessageOrigin;
 import io.ackrecovery.operations.bookies.CopyFacts;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.policy.Ticker;
@@ -38,7 +39,7 @@ final class EntryReads {
     static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private static final int MAX_PROBES = 1024;
-    private static final int MAX_PUBLISH_TIMES = 32;
+    private static final int MAX_ORIGINS = 32;
     private static final int AT_ONCE = 32;
 
     /** No probe begins later than this after the first, so that hanging storage costs one timeout. */
@@ -72,7 +73,7 @@ final class EntryReads {
         }
     }
 
-    private record Header(long publishTime, boolean namesSchema) {}
+    private record Header(Optional<MessageOrigin> origin, boolean namesSchema) {}
 
     private final LedgerChecks checks;
     private final Ticker ticker;
@@ -84,7 +85,7 @@ final class EntryReads {
             new ArrayList<>(Collections.nCopies(AT_ONCE, completedFuture(null)));
 
     private long firstProbe;
-    private int publishTimes;
+    private int origins;
 
     EntryReads(LedgerChecks checks, Ticker ticker, Executor thread) {
         this.checks = checks;
@@ -92,11 +93,11 @@ final class EntryReads {
         this.thread = thread;
     }
 
-    /** Empty if the publish time is not known. */
-    CompletableFuture<Optional<Long>> publishTime(ManagedLedger topic, Position position) {
-        return ++publishTimes > MAX_PUBLISH_TIMES
+    /** Of a transaction's message. Empty if it cannot be read. */
+    CompletableFuture<Optional<MessageOrigin>> origin(ManagedLedger topic, Position position) {
+        return ++origins > MAX_ORIGINS
                 ? completedFuture(Optional.empty())
-                : header(topic, position).thenApply(found -> found.map(Header::publishTime));
+                : header(topic, position).thenApply(found -> found.flatMap(Header::origin));
     }
 
     /** Whether the entry is a message that was written with a schema. False if it cannot be read. For any thread. */
@@ -164,11 +165,11 @@ final class EntryReads {
                     @Override
                     public void readEntryComplete(Entry entry, Object context) {
                         try {
+                            Optional<MessageOrigin> origin = MessageOrigin.of(entry.getDataBuffer());
                             MessageMetadata message = Commands.parseMessageMetadata(
                                     entry.getDataBuffer().duplicate());
                             header.complete(Optional.of(new Header(
-                                    message.getPublishTime(),
-                                    message.hasSchemaVersion() && message.getSchemaVersion().length > 0)));
+                                    origin, message.hasSchemaVersion() && message.getSchemaVersion().length > 0)));
                         } catch (RuntimeException notAMessage) {
                             header.complete(Optional.empty());
                         } finally {

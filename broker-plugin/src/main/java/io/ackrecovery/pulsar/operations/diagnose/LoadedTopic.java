@@ -10,6 +10,7 @@ import io.ackrecovery.pulsar.logs.OpenTransactions;
 import io.ackrecovery.pulsar.logs.RefusedSubscriptions;
 import io.ackrecovery.pulsar.logs.SubscriptionName;
 import io.ackrecovery.pulsar.logs.TxnIds;
+import io.ackrecovery.pulsar.operations.advice.AccountViews;
 import io.ackrecovery.pulsar.operations.diagnose.HeldTopics.Open;
 import io.ackrecovery.pulsar.operations.diagnose.HeldTopics.Place;
 import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.Hold;
@@ -108,18 +109,22 @@ record LoadedTopic(PersistentTopic topic) {
         Set<TxnID> inDoubt =
                 topic.getTransactionBuffer() instanceof SupervisedTransactionBuffer ours ? ours.inDoubt() : Set.of();
         List<CompletableFuture<Hold>> holds = new ArrayList<>();
+        long now = topic.getBrokerService().getPulsar().getClock().millis();
         OpenTransactions.in(topic, HOLDS_PER_LOG).forEach((id, first) -> {
             long entries = entries(before(first), topic.getLastPosition());
-            holds.add(reads.publishTime(topic.getManagedLedger(), first)
-                    .thenApply(since -> new Hold(
+            holds.add(reads.origin(topic.getManagedLedger(), first)
+                    .thenApply(origin -> new Hold(
                             TxnIds.fromPulsar(id),
                             topic.getName(),
                             null,
                             first.toString(),
                             entries,
-                            since.orElse(null),
+                            origin.map(found -> found.sentAt().toEpochMilli()).orElse(null),
                             inDoubt.contains(id),
-                            topic.getManagedLedger().isTerminated())));
+                            topic.getManagedLedger().isTerminated(),
+                            origin.map(found ->
+                                            AccountViews.firstMessage(topic.getName(), first.toString(), found, now))
+                                    .orElse(null))));
         });
         return holds;
     }

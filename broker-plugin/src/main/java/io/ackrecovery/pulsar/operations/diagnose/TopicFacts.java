@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
+import io.ackrecovery.admin.hanging.FirstMessage;
 import io.ackrecovery.operations.advice.CursorAdvice;
 import io.ackrecovery.operations.advice.CursorAdvice.Role;
 import io.ackrecovery.operations.bookies.CopyFacts;
@@ -83,6 +84,7 @@ record TopicFacts(
      * @param position its first message, or the end of its cumulative acknowledgement; null for individual ones
      * @param since the publish time of that first message, in milliseconds since 1970
      * @param inDoubt whether skipped entries of the topic may have ended it
+     * @param firstMessage null for acknowledgements, if the message was not read, and from a broker of 2.0.0
      */
     record Hold(
             TxnId transaction,
@@ -92,7 +94,21 @@ record TopicFacts(
             long entries,
             @Nullable Long since,
             boolean inDoubt,
-            boolean terminated) {}
+            boolean terminated,
+            @Nullable FirstMessage firstMessage) {
+
+        Hold(
+                TxnId transaction,
+                String topic,
+                @Nullable String subscription,
+                @Nullable String position,
+                long entries,
+                @Nullable Long since,
+                boolean inDoubt,
+                boolean terminated) {
+            this(transaction, topic, subscription, position, entries, since, inDoubt, terminated, null);
+        }
+    }
 
     /**
      * The state of delivery.

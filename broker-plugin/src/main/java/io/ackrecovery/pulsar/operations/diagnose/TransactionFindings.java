@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
+import io.ackrecovery.admin.hanging.FirstMessage;
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.operations.advice.Advice;
 import io.ackrecovery.operations.advice.EndAdvice;
@@ -13,6 +14,7 @@ import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionLookup;
 import io.ackrecovery.store.internal.CleanUp;
 import io.ackrecovery.store.record.TxnId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -69,6 +71,10 @@ record TransactionFindings(Observations seen, long now) {
         Draft draft = new Draft(
                         cause, "Transaction " + transaction.known().id() + " " + String.join(", and ", what) + ".")
                 .subscription(sent.isEmpty() && all.size() == 1 ? all.get(0) : null);
+        sent.stream()
+                .flatMap(hold -> Stream.ofNullable(hold.firstMessage()))
+                .max(Comparator.comparingLong(FirstMessage::ageInMillis))
+                .ifPresent(first -> draft.detail(first.text() + " " + first.keyText()));
         if (sent.isEmpty()) {
             draft.effect("Acknowledgements of {} stay pending.");
         }
