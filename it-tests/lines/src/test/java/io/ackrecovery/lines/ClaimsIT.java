@@ -214,7 +214,7 @@ class ClaimsIT {
         JsonNode audited = new AuditedHanging(brokers.cluster(), brokers.folder()).run(Set.of(0, 2), "audit");
         brokers.coordinators().loadEventually(0);
 
-        assertThat(find(audited, id).get("facts").toString()).contains("forgotten", "entries_lost");
+        assertThat(find(audited, id).get("facts").toString()).contains("erased", "entries_lost");
         assertThat(command(find(audited, empty), "abort")).doesNotContain("--topics");
         shell.paste(command(find(audited, id), "commit"));
         assertThat(brokers.delivered(FAR + "audited")).containsExactly(0, 1);

@@ -94,9 +94,11 @@ record Finding(
     private Set<Fact> facts() {
         Set<Fact> facts = EnumSet.of(logged.map(late -> Fact.ofCoordinator(late.status(), late.inDoubt(), true))
                 .orElse(
-                        absence == Absence.NEVER_ASSIGNED || absence == Absence.NO_COORDINATOR
-                                ? Fact.NEVER_ASSIGNED
-                                : Fact.FORGOTTEN));
+                        switch (absence) {
+                            case FORGOTTEN -> Fact.FORGOTTEN;
+                            case ERASED, KEPT_OPEN -> Fact.ERASED;
+                            case NEVER_ASSIGNED, NO_COORDINATOR -> Fact.NEVER_ASSIGNED;
+                        }));
         if (logged.isEmpty() && absence == Absence.KEPT_OPEN) {
             facts.add(Fact.KEPT_OPEN);
         }

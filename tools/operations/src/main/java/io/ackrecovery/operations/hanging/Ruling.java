@@ -386,7 +386,15 @@ public final class Ruling {
             // The marker that would show a late acknowledgement may be trimmed.
             return Optional.of(Clauses.ACKS_MAY_BE_LATE);
         }
-        return when(facts.has(SEARCHED_ALL) && !facts.has(MESSAGES_OPEN), Clauses.NO_RESULT);
+        return when(facts.has(SEARCHED_ALL) && !showsResults(), Clauses.NO_RESULT);
+    }
+
+    /**
+     * Whether results wait for the commit, or have it. A coordinator sends the markers to all participants at once, so a
+     * crash can leave one in a topic and none in a subscription. A late message shows a client that went on after the end.
+     */
+    public boolean showsResults() {
+        return facts.has(MESSAGES_OPEN) || (facts.has(COMMIT_MARKER) && !facts.has(ACKS_ABORTED, MESSAGES_LATE));
     }
 
     private boolean canEndSomewhere() {

@@ -131,7 +131,7 @@ class RulingTest {
         });
     }
 
-    /** An audit reports an erased transaction as forgotten, with lost entries. */
+    /** The stored report of an earlier audit has an erased transaction as forgotten, with lost entries. */
     @Test
     void theCommandsDoNotDependOnWhatOnlyABrokerSees() {
         assertAlways(
@@ -215,7 +215,16 @@ class RulingTest {
         "in_doubt acks_open searched_all, COMMIT",
         "erased acks_open messages_open searched_all, COMMIT",
         "erased acks_open searched_all, ABORT",
-        "erased acks_open commit_marker searched_all, ABORT",
+        "erased acks_open commit_marker searched_all, COMMIT",
+        "erased acks_open commit_marker operator_commit searched_all, COMMIT",
+        "erased acks_open commit_marker entries_lost searched_all, COMMIT",
+        "erased acks_open operator_commit searched_all, ABORT",
+        "erased acks_open commit_marker acks_late searched_all, ABORT",
+        "erased acks_open commit_marker messages_late searched_all, ABORT",
+        "erased acks_open commit_marker acks_aborted searched_all, ABORT",
+        "erased acks_open commit_marker messages_aborted searched_all, ABORT",
+        "erased acks_open commit_marker operator_abort searched_all, ABORT",
+        "erased acks_open commit_marker terminated searched_all, ABORT",
         "forgotten messages_open messages_aborted loss_accepted, ABORT",
         "erased acks_open searched_all loss_accepted, COMMIT",
         "forgotten acks_open commit_marker searched_all, ABORT",
