@@ -25,6 +25,7 @@ version_set+=,ClusterPortIT,FailedDeletionIT,FailedReadsIT,LostAnswerReplication
 version_set+=,EarlyTerminationIT,FencedTopicIT,FreshStartIT,GivenUpEndIT,LostAnswersIT,RemediesIT,UnservedTopicIT
 version_set+=,LeftoversIT
 version_set+=,BlockedConsumersIT,OwnMetadataIT,RightsIT,StockCoordinatorIT
+version_set+=,SnapshotGapsIT,TopicSkipIT
 
 source .ci/passes.sh
 
