@@ -20,6 +20,7 @@ import io.ackrecovery.pulsar.logs.CleanUps;
 import io.ackrecovery.pulsar.logs.StoredDecisions;
 import io.ackrecovery.pulsar.logs.TransactionDoubts;
 import io.ackrecovery.pulsar.logs.TxnIds;
+import io.ackrecovery.pulsar.metadata.OwnNodes;
 import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorLoader;
 import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
 import io.ackrecovery.pulsar.operations.hanging.access.LoadedParticipant;
@@ -156,7 +157,7 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
         searches = new FullSearches(unloaded, clocks);
         firstMessages = new FirstMessages(thread, clock);
         check = new BrokerCheck(
-                settings, clocks, coordinators, search, new LongTransactions(broker.getLocalMetadataStore(), calls));
+                settings, clocks, coordinators, search, new LongTransactions(OwnNodes.of(broker), calls));
         absent = new AbsentCoordinators(coordinators, search, recovering);
         onDemand = new OnDemandCheck(check, coordinators, absent, search, clocks);
         directory = new BrokerDirectory(broker.getLocalMetadataStore());
