@@ -269,7 +269,7 @@ final class ApplicationRun {
                 if (options.provider().equals("ours")) {
                     assertThat(cluster.api(BROKERS.get(0), "diagnosis?topic=" + output)
                                     .body())
-                            .contains(open.txnId, "abort-transaction");
+                            .contains(open.txnId, "transaction_running");
                 }
                 say(
                         "flink: aborting %s; %d results are held back",

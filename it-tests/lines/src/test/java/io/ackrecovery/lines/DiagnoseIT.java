@@ -92,6 +92,7 @@ class DiagnoseIT {
             // The check would load the coordinator, and this guard would end what a test has left in it.
             conf.getProperties().setProperty("ackRecoveryHangingInterval", "1h");
             conf.getProperties().setProperty("ackRecoveryBrokerDisabledGuards", "given-up-end");
+            conf.getProperties().setProperty("ackRecoveryDiagnoseHeldBackAfter", "100ms");
             conf.setMaxUnackedMessagesPerConsumer(100);
             conf.setMaxUnackedMessagesPerSubscription(250);
             conf.setDispatcherMaxReadBatchSize(10);

@@ -45,6 +45,7 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
 
     private final PulsarService broker;
     private final Duration timeout;
+    private final Duration heldBackAfter;
     private final InstantSource clock;
     private final LocalFacts local;
     private final LocalSummary summary;
@@ -77,6 +78,7 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
         this.broker = broker;
         this.clock = clock;
         timeout = settings.timeout();
+        heldBackAfter = own.heldBackAfter();
         FailedLoads loads = new FailedLoads(watch.loads());
         RecentSkips skips = new RecentSkips(clock, skippedAt);
         local = new LocalFacts(
@@ -118,7 +120,7 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
                                 caller instanceof OnBehalfOf
                                         ? sources.cluster(true)
                                         : sources.cluster(true).thenApply(this::withKnownBookies),
-                                (seen, cluster) -> new Explainer(seen, clock.millis()).explain(cluster),
+                                (seen, cluster) -> new Explainer(seen, clock.millis(), heldBackAfter).explain(cluster),
                                 thread))
                 .whenComplete((diagnosis, failure) -> running.release());
     }

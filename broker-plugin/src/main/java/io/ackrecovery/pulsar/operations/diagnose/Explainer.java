@@ -6,6 +6,7 @@ import io.ackrecovery.operations.advice.BookieAdvice;
 import io.ackrecovery.pulsar.operations.diagnose.TopicDamage.Kind;
 import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.State;
 import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.Subscription;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param now milliseconds since 1970
  */
-record Explainer(Observations seen, long now) {
+record Explainer(Observations seen, long now, Duration heldBackAfter) {
 
     private static final int MAX_LISTED = 20;
 
@@ -41,7 +42,8 @@ record Explainer(Observations seen, long now) {
             drafts.addAll(recoveries().otherCoordinators());
         }
         seen.transactions()
-                .forEach(transaction -> drafts.add(new TransactionFindings(seen, now).transaction(transaction)));
+                .forEach(transaction ->
+                        drafts.add(new TransactionFindings(seen, now, heldBackAfter).transaction(transaction)));
         seen.snapshots().ifPresent(damage -> drafts.add(recoveries().damaged(damage)));
         Map<List<Object>, Draft> merged = new LinkedHashMap<>();
         drafts.forEach(draft -> merged.merge(draft.key(), draft, Draft::merge));

@@ -13,6 +13,7 @@ import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.Hold;
 import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionLookup;
 import io.ackrecovery.store.internal.CleanUp;
 import io.ackrecovery.store.record.TxnId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -23,8 +24,12 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The findings about transactions that hold back messages. {@link Ruling} decides how one may end. */
-record TransactionFindings(Observations seen, long now) {
+/**
+ * The findings about transactions that hold back messages. {@link Ruling} decides how one may end.
+ *
+ * @param heldBackAfter the age from which a running transaction gets an abort
+ */
+record TransactionFindings(Observations seen, long now, Duration heldBackAfter) {
 
     Draft transaction(Transaction transaction) {
         TransactionLookup.Known known = transaction.known();
@@ -114,12 +119,20 @@ record TransactionFindings(Observations seen, long now) {
         if (transaction.holds().stream().anyMatch(Hold::terminated)) {
             return undeliverable(draft);
         }
-        return draft.ends(
-                        "when its client ends it, or at its timeout"
-                                + (timesOutAt == null ? "" : " in " + Draft.span(timesOutAt - now)),
-                        timesOutAt)
-                .detail(Advice.BEFORE_ABORT)
-                .step(Advice.toAbort(transaction.known().id()));
+        draft.ends(
+                "when its client ends it, or at its timeout"
+                        + (timesOutAt == null ? "" : " in " + Draft.span(timesOutAt - now)),
+                timesOutAt);
+        return isYoung(transaction)
+                ? draft.step(Advice.forYoungTransaction(Draft.span(heldBackAfter.toMillis())))
+                : draft.detail(Advice.BEFORE_ABORT)
+                        .step(Advice.toAbort(transaction.known().id()));
+    }
+
+    /** Only the coordinator's time counts, because a client's clock can be behind. Without it, the transaction is older than a skip. */
+    private boolean isYoung(Transaction transaction) {
+        Long begunAt = transaction.known().begunAt();
+        return begunAt != null && now - begunAt < heldBackAfter.toMillis();
     }
 
     private static Draft undeliverable(Draft draft) {

@@ -164,6 +164,18 @@ class ExplainerTest {
     }
 
     @Test
+    void aYoungTransactionGetsNoAbort() {
+        loaded(TOPIC, IDLE, hold(ID, TOPIC));
+        long begunAt = NOW - FakeSources.HELD_BACK_AFTER.toMillis() + 1;
+        cluster.known.add(new TransactionLookup.Known(ID, Set.of(Fact.RUNNING), begunAt, NOW + 900_000, List.of()));
+
+        Finding found = only("transaction_running");
+
+        assertThat(commands(found)).isEmpty();
+        assertThat(found.steps()).singleElement().asString().contains("Wait for its client", "2 min");
+    }
+
+    @Test
     void aRunningTransactionHasItsTimesAndAWarningBeforeItsAbort() {
         open(Fact.RUNNING);
         Finding found = only("transaction_running");

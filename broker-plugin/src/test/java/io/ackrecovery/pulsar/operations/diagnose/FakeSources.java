@@ -11,6 +11,7 @@ import io.ackrecovery.operations.hanging.Fact;
 import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionLookup;
 import io.ackrecovery.store.internal.CleanUp;
 import io.ackrecovery.store.record.TxnId;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,6 +29,7 @@ import java.util.stream.Collectors;
 final class FakeSources implements Sources {
 
     static final String TOPIC = "persistent://t/n/orders";
+    static final Duration HELD_BACK_AFTER = Duration.ofMinutes(2);
     static final long NOW = Instant.parse("2026-01-01T12:00:00Z").toEpochMilli();
     static final String COORDINATOR = Investigation.COORDINATORS + "-partition-0";
 
@@ -55,7 +57,7 @@ final class FakeSources implements Sources {
     }
 
     Diagnosis diagnose() {
-        return new Explainer(new Investigation(this, TOPIC, null).run().join(), NOW).explain(around);
+        return new Explainer(new Investigation(this, TOPIC, null).run().join(), NOW, HELD_BACK_AFTER).explain(around);
     }
 
     /** For a role of the tenant of {@link #TOPIC}. */
@@ -64,7 +66,7 @@ final class FakeSources implements Sources {
                         new Investigation(this, TOPIC, null).run().join(),
                         topic -> completedFuture(topic.startsWith("persistent://t/")))
                 .join();
-        return new Explainer(seen, NOW).explain(around);
+        return new Explainer(seen, NOW, HELD_BACK_AFTER).explain(around);
     }
 
     @Override

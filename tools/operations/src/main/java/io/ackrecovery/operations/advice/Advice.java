@@ -290,6 +290,12 @@ public record Advice(List<Step> steps) {
                 + " --cluster and the URL of the configuration store as --configuration-store.");
     }
 
+    /** Takes the place of {@link #toAbort} while a transaction is too young to be suspect. */
+    public static Step forYoungTransaction(String age) {
+        return Step.of("Wait for its client. If it is still open at an age of " + age
+                + ", diagnose again for the command that aborts it.");
+    }
+
     /** For a transaction that its client can still commit. {@link #BEFORE_ABORT} must precede it. */
     public static Step toAbort(TxnId transaction) {
         return Step.of(IF_NOT_COMMITTING, AdminCommands.abort(transaction));
