@@ -11,6 +11,7 @@ import java.util.stream.StreamSupport;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.Position;
+import org.apache.bookkeeper.mledger.impl.ShadowManagedLedgerImpl;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 
 /** Compares a snapshot with the ledgers and cursors of its topic. Makes no remote call. */
@@ -46,7 +47,7 @@ final class SnapshotGaps {
      */
     private static List<LogPosition> cursorsThatStopTrims(PersistentTopic topic) {
         ManagedLedger ledgers = topic.getManagedLedger();
-        if (topic.getShadowSourceTopic().isPresent() || ledgers.getConfig().isLazyCursorRecovery()) {
+        if (ledgers instanceof ShadowManagedLedgerImpl || ledgers.getConfig().isLazyCursorRecovery()) {
             return List.of();
         }
         List<ManagedCursor> durable = StreamSupport.stream(ledgers.getCursors().spliterator(), false)
