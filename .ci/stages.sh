@@ -23,7 +23,7 @@ version_set+=,AllClearIT,FirstMessagesIT,GapTimesIT,ClearedGapsIT,SoundBookiesIT
 version_set+=,CommandClientsIT,LargeEntriesIT,LateBatchesIT,MetadataStoresIT,OrdinaryTopicsIT
 version_set+=,ClusterPortIT,FailedDeletionIT,FailedReadsIT,LostAnswerReplicationIT,RefusedSubscriptionIT,WallClockIT
 version_set+=,EarlyTerminationIT,FencedTopicIT,FreshStartIT,GivenUpEndIT,LostAnswersIT,RemediesIT,UnservedTopicIT
-version_set+=,LeftoversIT,DeletedClusterIT,WayOutIT,GapTimesIT
+version_set+=,CommittedInputsIT,LeftoversIT,DeletedClusterIT,WayOutIT,GapTimesIT
 version_set+=,BlockedConsumersIT,OwnMetadataIT,RightsIT,StockCoordinatorIT
 version_set+=,SnapshotGapsIT,TopicSkipIT
 

@@ -117,7 +117,7 @@ record EndHanging(
         text.printEvidence(out);
         printCautions(ruling, decision);
         if (isOpen) {
-            printEnds(ruling, decision);
+            printEnds(ruling, facts, decision);
         } else {
             out.note("Transaction " + transaction + " is no longer open in a loaded topic or in its coordinator.");
         }
@@ -156,9 +156,12 @@ record EndHanging(
         new RulingText(ruling).cautions(ends).forEach(paragraph -> out.wrap("  ", paragraph));
     }
 
-    private void printEnds(JsonNode ruling, Optional<String> decision) {
+    private void printEnds(JsonNode ruling, Set<String> facts, Optional<String> decision) {
         RulingText text = new RulingText(ruling);
-        List<String> ends = decision.map(List::of).orElseGet(() -> offered(ruling));
+        List<String> offered = offered(ruling);
+        // A commit that releases is not quite what was asked for, so the operator gets the choice again.
+        boolean offersBoth = decision.equals(Optional.of(COMMIT)) && offered.size() > 1 && releases(ruling, facts);
+        List<String> ends = offersBoth ? offered : decision.map(List::of).orElse(offered);
         for (String end : ends) {
             JsonNode refusal = ruling.path(end).path("refusal");
             Step.of(text.action(end) + " " + text.cost(end)
@@ -172,6 +175,12 @@ record EndHanging(
                 : "Repeat the command with --" + String.join(" or --", ends) + " and --yes. That cannot be undone.";
         out.note("  Nothing was ended. " + (idMayBeReused(ruling) ? "Read the manual before you go on." : next));
         text.printLink(out);
+    }
+
+    /** Whether a commit releases acknowledgements that are open. */
+    private static boolean releases(JsonNode ruling, Set<String> facts) {
+        return ruling.at("/commit/acknowledgements").asText().equals(ABORT)
+                && (facts.contains("acks_open") || facts.contains("acks_late"));
     }
 
     static boolean idMayBeReused(JsonNode ruling) {
@@ -349,10 +358,7 @@ record EndHanging(
     }
 
     private void printWhatIsLeft(JsonNode ruling, Set<String> facts, String decision) {
-        boolean hasReleased = decision.equals(COMMIT)
-                && ruling.at("/commit/acknowledgements").asText().equals(ABORT)
-                && (facts.contains("acks_open") || facts.contains("acks_late"));
-        if (hasReleased || facts.contains("terminated")) {
+        if ((decision.equals(COMMIT) && releases(ruling, facts)) || facts.contains("terminated")) {
             // The result differs from what its name promises.
             out.wrap("  ", new RulingText(ruling).cost(decision));
         }

@@ -124,15 +124,26 @@ public record EndAdvice(Ruling ruling, TransactionFacts facts, Optional<String> 
         return end(end).movesCounter();
     }
 
+    /** Only a complete search allows a promise: the command can see more than the tool that has printed it. */
     private String effectOfCommit() {
         String delivers = "A commit delivers its messages, also late ones";
-        if (reasonToRelease.isEmpty()) {
+        boolean isFinal = facts.has(Fact.SEARCHED_ALL);
+        if (reasonToRelease.isPresent()) {
+            if (facts.has(Fact.ACKS_OPEN, Fact.ACKS_LATE)) {
+                return delivers + ". Its open acknowledgements are released and their messages come again, because "
+                        + reasonToRelease.get() + ".";
+            }
+            return delivers + (isFinal ? "." : ", and releases any acknowledgement that it finds open.");
+        }
+        if (isFinal) {
             return delivers + ", and then applies its acknowledgements.";
         }
-        return facts.has(Fact.ACKS_OPEN, Fact.ACKS_LATE)
-                ? delivers + ". Its open acknowledgements are released and their messages come again, because "
-                        + reasonToRelease.get() + "."
-                : delivers + ".";
+        if (ruling.afterSearch().reasonToRelease().isPresent()) {
+            return delivers + ". Its acknowledgements are released and their messages come again, unless the search"
+                    + " finds their results.";
+        }
+        return delivers + ". Its acknowledgements take effect, unless it finds an abort, a late record or a terminated"
+                + " topic: then it releases them.";
     }
 
     private String effectOfAbort() {
@@ -173,10 +184,18 @@ public record EndAdvice(Ruling ruling, TransactionFacts facts, Optional<String> 
                 .orElseThrow();
     }
 
-    /** What an offered end does beyond this transaction, for an output that lacks {@link #effectWithCautions}. */
+    /**
+     * Whether an offered commit can release acknowledgements, and what an offered end does beyond this transaction. For an
+     * output that lacks {@link #effectWithCautions}.
+     */
     public Optional<String> warning() {
         boolean jumps = ruling.offered().stream().anyMatch(this::announcesJump);
-        return joined(Stream.concat(jumps ? Stream.of(JUMPS) : Stream.empty(), beyondOrigin(cautions())));
+        boolean mayRelease = ruling.offers(COMMIT)
+                && !facts.mayBeRunning()
+                && (reasonToRelease.isPresent() || !facts.has(Fact.SEARCHED_ALL));
+        Stream<String> effects = Stream.concat(
+                mayRelease ? Stream.of(effectOfCommit()) : Stream.empty(), jumps ? Stream.of(JUMPS) : Stream.empty());
+        return joined(Stream.concat(effects, beyondOrigin(cautions())));
     }
 
     private static Stream<String> beyondOrigin(List<Caution> cautions) {

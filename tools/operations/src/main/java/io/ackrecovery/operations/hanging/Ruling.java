@@ -257,6 +257,11 @@ public final class Ruling {
         return facts.isIncomplete() && (facts.is(IN_DOUBT) || facts.has(MESSAGES_OPEN, ACKS_OPEN, TERMINATED));
     }
 
+    /** The ruling after a complete search that finds nothing more. */
+    public Ruling afterSearch() {
+        return new Ruling(facts.and(SEARCHED_ALL), cleanUp);
+    }
+
     /** Whether a topic or subscription waits for the end. */
     public boolean isOpen() {
         return facts.has(TERMINATED) || canEndSomewhere();
@@ -393,7 +398,7 @@ public final class Ruling {
      * Whether results wait for the commit, or have it. A coordinator sends the markers to all participants at once, so a
      * crash can leave one in a topic and none in a subscription. A late message shows a client that went on after the end.
      */
-    public boolean showsResults() {
+    private boolean showsResults() {
         return facts.has(MESSAGES_OPEN) || (facts.has(COMMIT_MARKER) && !facts.has(ACKS_ABORTED, MESSAGES_LATE));
     }
 

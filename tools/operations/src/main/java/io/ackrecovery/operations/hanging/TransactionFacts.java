@@ -49,6 +49,10 @@ public final class TransactionFacts {
         return false;
     }
 
+    Set<Fact> and(Fact fact) {
+        return Fact.union(facts, Set.of(fact));
+    }
+
     public ScalableState scalable() {
         return scalable;
     }

@@ -242,6 +242,53 @@ class RulingTest {
         assertThat(commit.acknowledgements()).isEqualTo(acknowledgements);
     }
 
+    /** Each tool prints the explanation, the effect or the warning. */
+    @ParameterizedTest
+    @MethodSource("coordinators")
+    void aCommitDoesWhatWasPrintedWhateverItsSearchFinds(Fact coordinator) {
+        assertAlways(Set.of(coordinator), (facts, ruling) -> {
+            if (!ruling.offers(COMMIT) || coordinator == RUNNING) {
+                return true;
+            }
+            Set<Decision> possible = seenByTheCommand(facts)
+                    .filter(all -> all.contains(ACKS_OPEN) || all.contains(ACKS_LATE))
+                    .map(all -> Ruling.of(all).end(COMMIT).acknowledgements())
+                    .collect(Collectors.toSet());
+            EndAdvice advice = EndAdvice.of(ruling);
+            String effect = advice.effectWithCautions(COMMIT).split(" Caution| Lasting| The coordinator's", -1)[0];
+            boolean promisesRelease = effect.contains("release") && !effect.contains("unless");
+            boolean announcesRelease = effect.contains("release")
+                    && !effect.contains("applies")
+                    && advice.warning().orElse("").contains(effect);
+            return advice.explanation().toString().contains(effect)
+                    && (announcesRelease || !possible.contains(ABORT))
+                    && !(promisesRelease && possible.contains(COMMIT));
+        });
+    }
+
+    /** A command without a complete search may run one, which can find anything that a log records. */
+    private static Stream<Set<Fact>> seenByTheCommand(Set<Fact> printed) {
+        if (printed.contains(SEARCHED_ALL)) {
+            return Stream.of(printed);
+        }
+        return Stream.concat(
+                Stream.of(printed),
+                EnumSet.range(COMMIT_MARKER, TERMINATED).stream()
+                        .map(found -> Fact.union(printed, EnumSet.of(SEARCHED_ALL, ACKS_OPEN, found))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "erased acks_open, 'come again, unless the search'",
+        "erased acks_open commit_marker, 'take effect, unless'",
+        "erased acks_open commit_marker searched_all, and then applies its acknowledgements",
+        "erased acks_open searched_all, 'come again, because no result'",
+        "forgotten messages_open, releases any acknowledgement"
+    })
+    void theEffectNamesWhatHappensIfTheSearchFindsNothingMore(String facts, String words) {
+        assertThat(EndAdvice.of(Ruling.of(parse(facts))).effect(COMMIT)).contains(words);
+    }
+
     @Test
     void aMissingCoordinatorChangesOnlyTheAdvice() {
         assertAlways(Set.of(NEVER_ASSIGNED), (facts, existing) -> {

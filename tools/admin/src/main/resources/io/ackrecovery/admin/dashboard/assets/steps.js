@@ -59,7 +59,8 @@ function question({name, transaction}, {kind}) {
   }
   const isOfTopic = kind === "transaction_buffer";
   const effect = name === "commit"
-    ? `Consumers receive its messages${isOfTopic ? " in this topic" : ", and its acknowledgements take effect"}. If the application has aborted it, they receive messages that they must not see.`
+    ? `Consumers receive its messages${isOfTopic ? " in this topic" : ""}. If the application has aborted it, they receive messages that they must not see.`
+      + (isOfTopic ? "" : " Its acknowledgements take effect, unless the search finds an abort, a late record or a terminated topic. They are then released, and their messages come again.")
     : `Consumers never receive its messages${isOfTopic ? " in this topic" : ", and the messages that it acknowledged are delivered again"}. If the application has committed it, its messages are lost.`;
   return {
     action: `${name === "commit" ? "Commit" : "Abort"} transaction ${transaction}`,
