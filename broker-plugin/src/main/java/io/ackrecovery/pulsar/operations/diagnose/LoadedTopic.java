@@ -2,7 +2,9 @@ package io.ackrecovery.pulsar.operations.diagnose;
 
 import com.google.common.collect.Range;
 import io.ackrecovery.admin.SubscriptionNames;
+import io.ackrecovery.admin.hanging.FirstMessage;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.operations.account.MessageOrigin;
 import io.ackrecovery.operations.advice.CursorAdvice.Role;
 import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.logs.GivenUpEntries;
@@ -109,7 +111,6 @@ record LoadedTopic(PersistentTopic topic) {
         Set<TxnID> inDoubt =
                 topic.getTransactionBuffer() instanceof SupervisedTransactionBuffer ours ? ours.inDoubt() : Set.of();
         List<CompletableFuture<Hold>> holds = new ArrayList<>();
-        long now = topic.getBrokerService().getPulsar().getClock().millis();
         OpenTransactions.in(topic, HOLDS_PER_LOG).forEach((id, first) -> {
             long entries = entries(before(first), topic.getLastPosition());
             holds.add(reads.origin(topic.getManagedLedger(), first)
@@ -122,11 +123,14 @@ record LoadedTopic(PersistentTopic topic) {
                             origin.map(found -> found.sentAt().toEpochMilli()).orElse(null),
                             inDoubt.contains(id),
                             topic.getManagedLedger().isTerminated(),
-                            origin.map(found ->
-                                            AccountViews.firstMessage(topic.getName(), first.toString(), found, now))
-                                    .orElse(null))));
+                            origin.map(found -> firstMessage(first, found)).orElse(null))));
         });
         return holds;
+    }
+
+    private FirstMessage firstMessage(Position position, MessageOrigin origin) {
+        long now = topic.getBrokerService().getPulsar().getClock().millis();
+        return AccountViews.firstMessage(topic.getName(), position.toString(), origin, now);
     }
 
     /** The oldest open transactions of the topic and of each subscription. */
