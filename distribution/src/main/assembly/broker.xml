@@ -25,6 +25,10 @@
   </fileSets>
   <files>
     <file>
+      <source>${project.basedir}/src/main/broker-texts/INSTALL.md</source>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>${project.basedir}/src/main/VERSION</source>
       <filtered>true</filtered>
       <fileMode>0644</fileMode>

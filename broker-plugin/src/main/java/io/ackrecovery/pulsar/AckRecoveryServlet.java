@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar;
 
+import io.ackrecovery.pulsar.compat.InstalledServlet;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Callable;
@@ -51,6 +52,7 @@ public final class AckRecoveryServlet extends GenericServlet implements Addition
     @Override
     public void setPulsarService(PulsarService service) {
         broker = service;
+        InstalledServlet.register(service);
         service.getWebService().addStaticResources(PATH, DASHBOARD);
         service.runWhenReadyForIncomingRequests(this::startSupervision);
         if (usesAProvider(service.getConfiguration())) {

@@ -65,7 +65,14 @@ record ExtensionCheck(
 
     /** The setting with our name after the present names. */
     String lineWithOurs() {
-        return key + "=" + Stream.concat(names.stream(), Stream.of(OURS)).collect(Collectors.joining(","));
+        return key + "="
+                + Stream.concat(names.stream().filter(name -> !name.isBlank()), Stream.of(OURS))
+                        .collect(Collectors.joining(","));
+    }
+
+    /** The same, with this folder if none is set. */
+    ExtensionCheck orInFolder(String usual) {
+        return folder == null ? new ExtensionCheck(key, names, folderKey, usual, definition) : this;
     }
 
     List<File> ourArchives() {

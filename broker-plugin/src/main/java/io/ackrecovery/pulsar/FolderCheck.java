@@ -39,14 +39,14 @@ record FolderCheck(String file, BiConsumer<String, String> findings) {
     /** Takes the archives that the broker must unpack. */
     void checkArchiveFolder(Properties brokerConf, List<File> archives) {
         String configured = brokerConf.getProperty(KEY, "");
-        boolean isShared = configured.isBlank();
+        boolean isShared = isShared(brokerConf);
         Path folder =
                 (isShared ? TEMPORARY : Path.of(configured)).toAbsolutePath().normalize();
         Optional<Path> obstacle = archives.stream()
                 .flatMap(archive -> obstacle(folder.resolve("pulsar-nar/" + archive.getName() + "-unpacked")).stream())
                 .findFirst();
         String remedy = isShared
-                ? create(Path.of("unpacked").toAbsolutePath()) + " and set " + KEY + "=./unpacked in " + file
+                ? ownFolder()
                 : Files.exists(folder)
                         ? "run check as the broker's user, who must own all of " + folder
                         : create(folder);
@@ -62,6 +62,26 @@ record FolderCheck(String file, BiConsumer<String, String> findings) {
         } else {
             findings.accept("ok", "User " + USER + " can unpack archives into " + folder);
         }
+    }
+
+    /** For a broker that is yet to get the servlet. It starts without that, so no finding is an error. */
+    void adviseArchiveFolder(Properties brokerConf) {
+        if (isShared(brokerConf)) {
+            findings.accept("warning", "The servlet needs a folder that the broker owns: " + ownFolder());
+        }
+    }
+
+    private static boolean isShared(Properties brokerConf) {
+        return brokerConf.getProperty(KEY, "").isBlank();
+    }
+
+    private String ownFolder() {
+        return create(Path.of("unpacked").toAbsolutePath()) + " and " + toAdd(file, KEY + "=./unpacked");
+    }
+
+    /** Ends with the line, so that it can be copied. */
+    static String toAdd(String file, String line) {
+        return "add to " + file + " the line: " + line;
     }
 
     /** Pulsar creates the missing folders, and opens a lock file in the last one for writing at each start. */

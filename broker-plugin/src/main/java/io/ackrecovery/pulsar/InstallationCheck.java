@@ -37,7 +37,9 @@ final class InstallationCheck {
     private static final String CLIENT_CONF = "conf/client.conf";
     private static final String TOOLS_CONF = "conf/pulsar_tools_env.sh";
     private static final String TOOLS_SCRIPT = "ack-recovery-tools.sh";
-    private static final String SERVLET_FOLDER = "additionalServletDirectory=./brokerAdditionalServlet";
+    private static final String SERVLET_FOLDER = "./brokerAdditionalServlet";
+    private static final String NO_SERVLET = "No servlet, so no diagnose, retry, skip or dashboard: ";
+    private static final String NO_COMMANDS = "No pulsar-admin ack-recovery on this host: ";
     private static final int MAX_FILE_BYTES = 1024 * 1024;
 
     private final ServiceConfiguration conf;
@@ -124,9 +126,7 @@ final class InstallationCheck {
         checkTools();
         checkSettings();
         checkServlet();
-        if (new File(CLIENT_CONF).isFile()) {
-            checkAdminCommands();
-        }
+        checkAdminCommands();
     }
 
     private void checkPulsarSettings() {
@@ -210,49 +210,81 @@ final class InstallationCheck {
         if (!problems.isEmpty()) {
             problems.forEach(problem -> print(out, "error", "Pulsar would not start, because " + problem));
         } else if (!servlets.listsOurs()) {
-            String folder = servlets.folder() == null ? " and " + SERVLET_FOLDER : "";
-            print(out, "off", "No admin API or dashboard: set " + servlets.lineWithOurs() + folder);
+            adviseServlet(servlets);
         } else if (!Provider.SUBSCRIPTIONS.isOurs(conf)) {
             print(out, "error", "The admin API needs the plug-in as " + Provider.SUBSCRIPTIONS.key());
         } else if (servlets.folder() == null) {
-            print(out, "error", "The broker lacks the servlet archive: set " + SERVLET_FOLDER);
+            print(
+                    out,
+                    "error",
+                    "The broker lacks the servlet archive: set " + servlets.folderKey() + "=" + SERVLET_FOLDER);
         } else {
             print(out, "ok", "The admin API is installed");
             folders.checkArchiveFolder(conf.getProperties(), servlets.ourArchives());
         }
     }
 
+    /** Names all that is missing at once, because each further round would cost a restart. */
+    private void adviseServlet(ExtensionCheck servlets) {
+        adviseArchive(NO_SERVLET, servlets.orInFolder(SERVLET_FOLDER), "brokerAdditionalServlet");
+        if (!Provider.SUBSCRIPTIONS.isOurs(conf)) {
+            adviseLine(
+                    NO_SERVLET, folders.file(), Provider.SUBSCRIPTIONS.key() + "=" + Provider.SUBSCRIPTIONS.ownClass());
+        }
+        if (servlets.folder() == null) {
+            adviseLine(NO_SERVLET, folders.file(), servlets.folderKey() + "=" + SERVLET_FOLDER);
+        }
+        adviseLine(NO_SERVLET, folders.file(), servlets.lineWithOurs());
+        folders.adviseArchiveFolder(conf.getProperties());
+    }
+
+    /** Pulsar does not start with a name that has no archive. */
+    private void adviseArchive(String problem, ExtensionCheck extensions, String inRelease) {
+        if (extensions.ourArchives().isEmpty()) {
+            print(
+                    out,
+                    "warning",
+                    problem + "first copy the files of the release's pulsar/" + inRelease + " to "
+                            + extensions.folder());
+        }
+    }
+
+    private void adviseLine(String problem, String file, String line) {
+        print(out, "warning", problem + FolderCheck.toAdd(file, line));
+    }
+
     /** Reports no error, because the broker does not read client.conf. */
     private void checkAdminCommands() {
         try {
-            ExtensionCheck commands = ExtensionCheck.ofCommands(parse(new ByteArrayInputStream(bytes(CLIENT_CONF))));
+            ExtensionCheck commands = ExtensionCheck.ofCommands(
+                    new File(CLIENT_CONF).isFile()
+                            ? parse(new ByteArrayInputStream(bytes(CLIENT_CONF)))
+                            : new Properties());
             List<String> problems = commands.problems();
             if (!problems.isEmpty()) {
                 problems.forEach(problem -> print(out, "warning", "pulsar-admin would not start, because " + problem));
             } else if (commands.listsOurs()) {
                 print(out, "ok", "pulsar-admin ack-recovery is installed");
-                checkToolsScript(commands);
+                checkToolsScript(commands, "pulsar-admin works only for its first user: ");
             } else {
-                print(
-                        out,
-                        "off",
-                        "No pulsar-admin ack-recovery: set " + commands.lineWithOurs() + " in " + CLIENT_CONF);
+                adviseArchive(NO_COMMANDS, commands, "cliextensions");
+                adviseLine(NO_COMMANDS, CLIENT_CONF, commands.lineWithOurs());
+                checkToolsScript(commands, NO_COMMANDS);
             }
         } catch (IOException | IllegalArgumentException unreadable) {
             print(out, "warning", "Cannot load " + CLIENT_CONF + ": " + unreadable.getMessage());
         }
     }
 
-    private void checkToolsScript(ExtensionCheck commands) {
+    private void checkToolsScript(ExtensionCheck commands, String problem) {
         File script = new File(commands.folder(), TOOLS_SCRIPT);
-        String problem = "pulsar-admin works only for its first user: ";
         List<String> lines = toolsConf();
         if (lines.stream().anyMatch(line -> line.contains("-Dnar.extraction.tmpdir="))) {
             return;
         }
         if (lines.stream().noneMatch(line -> line.contains(TOOLS_SCRIPT))) {
             String path = (script.isAbsolute() ? "" : "$PULSAR_HOME/") + script;
-            print(out, "warning", problem + "add to " + TOOLS_CONF + " the line: source \"" + path + "\"");
+            adviseLine(problem, TOOLS_CONF, "source \"" + path + "\"");
         }
         if (!script.canRead()) {
             print(

@@ -71,6 +71,7 @@ class ReleaseArchiveIT {
         assertThat(files(brokerHome, ""))
                 .map(file -> brokerHome.relativize(file).toString())
                 .containsExactlyInAnyOrder(
+                        "INSTALL.md",
                         "LICENSE",
                         "NOTICE",
                         "THIRD-PARTY.txt",
@@ -83,6 +84,8 @@ class ReleaseArchiveIT {
                         "pulsar/cliextensions/ack-recovery-pulsar-admin.nar");
         assertThat(Files.mismatch(brokerHome.resolve(PLUGIN), home.resolve(PLUGIN)))
                 .isNegative();
+        assertThat(brokerHome.resolve("INSTALL.md"))
+                .hasSameBinaryContentAs(Path.of("src/main/broker-texts/INSTALL.md"));
     }
 
     @Test
@@ -279,7 +282,8 @@ class ReleaseArchiveIT {
         assertThat(huge.code()).isEqualTo(1);
         assertThat(huge.output()).contains("limit of 1 MiB");
 
-        assertThat(Ran.in(brokerHome, command, "audit").output()).contains("the full release");
+        assertThat(Ran.in(brokerHome, command, "audit").output())
+                .contains("the full release, ack-recovery-VERSION.tar.gz");
     }
 
     @Test

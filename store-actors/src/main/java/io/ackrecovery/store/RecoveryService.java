@@ -30,6 +30,7 @@ import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Recovers pending-ack logs under supervision, in its own actor system. Programs that embed Ack Recovery start here:
@@ -167,7 +168,7 @@ public final class RecoveryService {
         private RecoveryObserver observer = new RecoveryObserver() {};
         private boolean logging = true;
         private boolean joinsCluster;
-        private boolean inBroker;
+        private @Nullable String brokerRemedy;
         private PermitShare share = PermitShare.UNLIMITED;
         private PermitShare retryShare = PermitShare.UNLIMITED;
         private RandomGenerator random = new SplittableRandom();
@@ -196,9 +197,9 @@ public final class RecoveryService {
             return this;
         }
 
-        /** For the plug-in, which can continue recoveries that the supervisor cannot: every stop advises a retry or a skip. */
-        public Builder inBroker() {
-            inBroker = true;
+        /** For the plug-in, which can continue recoveries that the supervisor cannot: the log line of every stop ends with this remedy. */
+        public Builder inBroker(String remedy) {
+            brokerRemedy = remedy;
             return this;
         }
 
@@ -262,7 +263,7 @@ public final class RecoveryService {
         private ActorSystem<Command> startSystem(RecoveryObserver observers, PermitShare retriesWithoutLease) {
             RecoveryObserver all = logging
                     ? RecoveryObserver.all(
-                            new ReplayLogger(settings.supervisor().warningsPerSecond(), Ticker.system(), inBroker),
+                            new ReplayLogger(settings.supervisor().warningsPerSecond(), Ticker.system(), brokerRemedy),
                             observers)
                     : observers;
             return ActorSystem.create(

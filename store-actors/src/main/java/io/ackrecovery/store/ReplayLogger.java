@@ -6,6 +6,7 @@ import io.ackrecovery.supervisor.policy.Ticker;
 import io.ackrecovery.supervisor.status.Outcome;
 import io.ackrecovery.supervisor.status.RecoveryLogger;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,16 +14,17 @@ import org.slf4j.LoggerFactory;
 final class ReplayLogger extends RecoveryLogger {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryLogger.class);
 
-    private final boolean inBroker;
+    private final @Nullable String ofBroker;
 
-    ReplayLogger(int warningsPerSecond, Ticker ticker, boolean inBroker) {
+    /** @param ofBroker the remedy for every stop, or null outside a broker */
+    ReplayLogger(int warningsPerSecond, Ticker ticker, @Nullable String ofBroker) {
         super(warningsPerSecond, ticker, LOG);
-        this.inBroker = inBroker;
+        this.ofBroker = ofBroker;
     }
 
     @Override
-    public void stopping(String id, boolean canRetry, boolean canSkip) {
-        super.stopping(id, canRetry || inBroker, canSkip || inBroker);
+    protected String remedy(boolean canRetry, boolean canSkip) {
+        return ofBroker == null ? super.remedy(canRetry, canSkip) : ofBroker;
     }
 
     @Override

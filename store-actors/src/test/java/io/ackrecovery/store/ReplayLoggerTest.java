@@ -53,15 +53,15 @@ class ReplayLoggerTest {
     }
 
     @Test
-    void aBrokerAlwaysAdvisesARetryOrASkip() {
-        ReplayLogger broker = new ReplayLogger(1, () -> 0, true);
+    void aBrokerAlwaysAdvisesItsOwnRemedy() {
+        ReplayLogger broker = new ReplayLogger(1, () -> 0, "Add the servlet");
         broker.stopping("a", false, false);
         broker.ended("a", new Outcome.Stopped("a", Progress.NONE, List.of(), closed), 1, Duration.ZERO);
-        assertThat(lines.list).singleElement().asString().endsWith("unloaded. Retry or skip it");
+        assertThat(lines.list).singleElement().asString().endsWith("unloaded. Add the servlet");
     }
 
     private String lineFor(List<Gap> gaps, Throwable cause) {
-        new ReplayLogger(1, () -> 0, false)
+        new ReplayLogger(1, () -> 0, null)
                 .ended("a", new Outcome.Partial("a", Progress.NONE, gaps, cause), 1, Duration.ZERO);
         assertThat(lines.list).hasSize(1);
         return lines.list.get(0).toString();

@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.buffer;
 
+import io.ackrecovery.pulsar.compat.InstalledServlet;
 import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.logs.LeftoverEnd;
 import io.ackrecovery.pulsar.logs.OpenTransactions;
@@ -115,9 +116,10 @@ final class Leftovers {
 
     private CompletableFuture<Void> keep(TxnID transaction) {
         LOG.warn(
-                "Keeping a transaction open that may have been committed; run find-hanging: transaction={} log={}",
+                "Keeping a transaction open that may have been committed; run find-hanging: transaction={} log={}{}",
                 transaction,
-                topic.getName());
+                topic.getName(),
+                InstalledServlet.noteIfMissing(topic.getBrokerService().getPulsar()));
         return endOf(transaction);
     }
 

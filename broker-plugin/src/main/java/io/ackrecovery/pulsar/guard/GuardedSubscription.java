@@ -69,7 +69,7 @@ public record GuardedSubscription(
      * @param repairsSeek whether the log has had, or will get, the repair of a seek since its load
      */
     public Appends guard(Appends unguarded, GuardSettings settings, Ticker ticker, BooleanSupplier repairsSeek) {
-        PulsarService broker = owner.getTopic().getBrokerService().getPulsar();
+        PulsarService broker = broker();
         Appends appends = new LeftoverParts(unguarded, this, repairsSeek);
         if (settings.isOn(Guard.COMMIT_BEHIND_CURSOR)) {
             appends = new CommitBehindCursor(appends, this, txn -> true);
@@ -111,6 +111,10 @@ public record GuardedSubscription(
         }
         KEEPING.add(handle);
         return new KeptAcks(next, this, leftovers -> LeftoverEnd.await((PersistentTopic) owner.getTopic(), leftovers));
+    }
+
+    PulsarService broker() {
+        return owner.getTopic().getBrokerService().getPulsar();
     }
 
     /** False if the handle has Pulsar's own store. */

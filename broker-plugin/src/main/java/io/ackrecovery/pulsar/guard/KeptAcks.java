@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.guard;
 import static io.ackrecovery.pulsar.logs.LowWaterMarks.KEEP_OTHERS;
 
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.pulsar.compat.InstalledServlet;
 import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.logs.LeftoverEnd;
 import io.ackrecovery.pulsar.logs.OpenTransactions;
@@ -86,9 +87,10 @@ final class KeptAcks extends AppendGuard {
         List<TxnID> released = released(ends);
         if (released.isEmpty()) {
             LOG.warn(
-                    "Keeping a transaction open that may have been committed; run find-hanging: transaction={} log={}",
+                    "Keeping a transaction open that may have been committed; run find-hanging: transaction={} log={}{}",
                     abort.transaction(),
-                    subscription.log());
+                    subscription.log(),
+                    InstalledServlet.noteIfMissing(subscription.broker()));
             return;
         }
         released.stream().skip(1).forEach(this::release);

@@ -4,6 +4,7 @@ import static io.ackrecovery.pulsar.logs.LowWaterMarks.KEEP_OTHERS;
 
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
+import io.ackrecovery.pulsar.compat.InstalledServlet;
 import io.ackrecovery.pulsar.logs.Namespaces;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -180,11 +181,12 @@ public final class SkippedTopic {
      * The broker does not retry this failure. The namespace may never return, and each retry would write a marker to
      * the other topics.
      */
-    private static CompletableFuture<Void> afterLeaving(String topic, boolean mayLeaveOut) {
+    private CompletableFuture<Void> afterLeaving(String topic, boolean mayLeaveOut) {
         return mayLeaveOut
                 ? CompletableFuture.completedFuture(null)
                 : CompletableFuture.failedFuture(new NotAllowedException("The transaction cannot end while topic "
-                        + topic + " " + Namespaces.HAS_LEFT + "; see pulsar-admin ack-recovery diagnose"));
+                        + topic + " " + Namespaces.HAS_LEFT + "; see pulsar-admin ack-recovery diagnose"
+                        + InstalledServlet.noteIfMissing(broker)));
     }
 
     /** No repetition can store a marker in such a topic. */

@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.runtime;
 
 import io.ackrecovery.pulsar.cluster.BrokerPeers;
+import io.ackrecovery.pulsar.compat.InstalledServlet;
 import io.ackrecovery.pulsar.logs.BrokerLogs;
 import io.ackrecovery.pulsar.logs.LogContext;
 import io.ackrecovery.store.PendingAckFailurePolicy;
@@ -39,12 +40,12 @@ record BrokerActors(ActorSystem<Command> system, ActorRef<BrokerLogs.Command> lo
             GovernorSettings governor = settings.cluster().governor();
             OutcomeGauge gauge = new OutcomeGauge(
                     PendingAckFailurePolicy.standard(), governor.outage().window(), Ticker.system());
-            system = system(settings, logs, RecoveryObserver.all(observer, gauge), governor.fallback());
+            system = system(settings, broker, logs, RecoveryObserver.all(observer, gauge), governor.fallback());
             peers = Optional.of(BrokerPeers.start(
                     broker, system, gauge, settings.cluster(), settings.discovery(), settings.config()));
             ExitHook.install(peers.get()::leave, system.getWhenTerminated());
         } else {
-            system = system(settings, logs, observer, PermitShare.UNLIMITED);
+            system = system(settings, broker, logs, observer, PermitShare.UNLIMITED);
         }
         ActorRef<BrokerLogs.Command> parent =
                 system.systemActorOf(logsBehavior(system, settings, services), "logs", Props.empty());
@@ -54,12 +55,13 @@ record BrokerActors(ActorSystem<Command> system, ActorRef<BrokerLogs.Command> lo
 
     private static ActorSystem<Command> system(
             BrokerSettings settings,
+            PulsarService broker,
             AtomicReference<ActorRef<BrokerLogs.Command>> logs,
             RecoveryObserver observer,
             PermitShare share) {
         RecoveryService.Builder service = RecoveryService.of(
                         settings.config(), (log, abandoned) -> BrokerLogs.open(logs.get(), log, abandoned))
-                .inBroker()
+                .inBroker(InstalledServlet.afterStop(broker))
                 .observe(observer);
         return (settings.leaseFirstAttempts() ? service.withoutLease(share) : service.leaseOnlyRetries(share))
                 .start()

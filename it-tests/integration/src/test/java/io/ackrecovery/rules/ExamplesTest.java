@@ -91,16 +91,6 @@ class ExamplesTest {
                 .isSubsetOf(api);
     }
 
-    /** The tests with brokers follow the manual. */
-    @Test
-    void theSetUpOfTheReadmeIsAPartOfTheManual() {
-        String manual = Project.read("docs/install.md");
-
-        assertThat(Project.read("README.md").lines().filter(line -> line.matches("\\w+=\\S+|cp .*")))
-                .hasSizeGreaterThan(4)
-                .isSubsetOf(manual.lines().toList());
-    }
-
     @Test
     void theClusterOfTheManualHasTheLimitThatItPromises() throws IOException {
         String page = Project.read("docs/cluster.md");

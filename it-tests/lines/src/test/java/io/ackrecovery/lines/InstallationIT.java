@@ -37,6 +37,12 @@ class InstallationIT {
     private static final String UNUSED_METADATA = "memory:unused";
     private static final String PROVIDER = "transactionPendingAckStoreProviderClassName=" + BrokerCluster.OURS;
 
+    private static final String SERVLET = """
+            additionalServletDirectory=./brokerAdditionalServlet
+            additionalServlets=ack-recovery
+            narExtractionDirectory=./unpacked""";
+    private static final String TOOLS_SCRIPT = "source \"$PULSAR_HOME/cliextensions/ack-recovery-tools.sh\"";
+
     private final int port = FreePort.take();
 
     @TempDir
@@ -48,9 +54,8 @@ class InstallationIT {
                 UNUSED_METADATA,
                 PROVIDER,
                 "transactionBufferProviderClassName=io.ackrecovery.pulsar.ActorTransactionBufferProvider",
-                "additionalServletDirectory=./brokerAdditionalServlet",
-                "additionalServlets=ack-recovery",
-                "narExtractionDirectory=./unpacked");
+                SERVLET);
+        installAdminCommands();
 
         assertThat(check(0))
                 .contains(
@@ -58,6 +63,23 @@ class InstallationIT {
                         "No supervised recovery of coordinators",
                         "The admin API is installed")
                 .doesNotContainPattern(Release.unexpected("warning"));
+    }
+
+    @Test
+    void checkOfEitherArchivePassesWithoutTheServletAndTheCommandsButNamesTheirLines() throws Exception {
+        install(UNUSED_METADATA, PROVIDER, "additionalServlets=");
+
+        for (String output : List.of(check(0), checkOfBrokerArchive(0))) {
+            assertThat(output.lines().filter(line -> line.matches("warning .* the line: .*")))
+                    .map(line -> line.replaceFirst(".* the line: ", ""))
+                    .containsExactlyElementsOf(
+                            String.join("\n", SERVLET, "customCommandFactories=ack-recovery", TOOLS_SCRIPT)
+                                    .lines()
+                                    .toList());
+            assertThat(output)
+                    .contains("first copy the files of the release's pulsar/cliextensions")
+                    .doesNotContain("pulsar/brokerAdditionalServlet");
+        }
     }
 
     @Test
@@ -111,6 +133,7 @@ class InstallationIT {
                 Files.readAllLines(PROJECT.resolve("docs/install.md")).stream()
                         .filter(line -> line.matches("\\w+=\\S+"))
                         .toArray(String[]::new));
+        installAdminCommands();
 
         assertThat(checkOfBrokerArchive(0))
                 .contains("replayOnly=false")
@@ -121,7 +144,12 @@ class InstallationIT {
     void checkOpensTheKeyStoresAndTheAddressOfACluster() throws Exception {
         ClusterCertificates certificates = new ClusterCertificates(home);
         certificates.createAuthority();
-        install(UNUSED_METADATA, PROVIDER, String.join("\n", certificates.brokerConf(certificates.signed("node1"))));
+        install(
+                UNUSED_METADATA,
+                PROVIDER,
+                SERVLET,
+                String.join("\n", certificates.brokerConf(certificates.signed("node1"))));
+        installAdminCommands();
         assertThat(check(0)).doesNotContainPattern(Release.unexpected("warning"));
 
         Path conf = home.resolve("conf/broker.conf");
@@ -210,6 +238,17 @@ class InstallationIT {
         BrokerHome.install(home, metadataUrl, port, FreePort.take(), List.of(lines));
         addPulsarJars(home.resolve("lib"));
         Files.createDirectory(home.resolve("unpacked"));
+    }
+
+    private void installAdminCommands() throws IOException {
+        Path folder = Files.createDirectory(home.resolve("cliextensions"));
+        for (String file : List.of(
+                "tools/pulsar-admin/target/ack-recovery-pulsar-admin.nar",
+                "distribution/src/main/cliextensions/ack-recovery-tools.sh")) {
+            Files.copy(PROJECT.resolve(file), folder.resolve(Path.of(file).getFileName()));
+        }
+        Files.writeString(home.resolve("conf/client.conf"), "customCommandFactories=ack-recovery");
+        Files.writeString(home.resolve("conf/pulsar_tools_env.sh"), TOOLS_SCRIPT);
     }
 
     static void addPulsarJars(Path lib) throws IOException {

@@ -11,7 +11,6 @@ import io.ackrecovery.it.support.TransactionClient;
 import io.ackrecovery.lines.PulsarHost.User;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.pulsar.client.api.Consumer;
@@ -81,22 +80,7 @@ class InstalledRepairIT {
                     .map(Message::getValue)
                     .containsExactly(1, 2);
 
-            paste("diagnose", " skip ");
-        }
-    }
-
-    private void paste(String diagnosis, String kind) throws Exception {
-        List<String> commands = host.pulsarAdmin(User.OPERATOR, "ack-recovery " + diagnosis)
-                .out()
-                .lines()
-                .map(String::strip)
-                .filter(line -> line.startsWith("pulsar-admin ") && line.contains(kind))
-                .toList();
-        assertThat(commands).isNotEmpty();
-        for (String command : commands) {
-            assertThat(host.run(User.OPERATOR, "pulsar/bin/" + command).code())
-                    .as(command)
-                    .isZero();
+            host.paste("diagnose", " skip ");
         }
     }
 

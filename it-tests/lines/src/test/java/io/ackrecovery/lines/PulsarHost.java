@@ -31,8 +31,11 @@ final class PulsarHost {
     private static final Path PROJECT = Path.of("../../..").toAbsolutePath();
     private static final Path ADMIN = PROJECT.resolve("tools/pulsar-admin/target");
 
-    /** The property selects the steps of another release. */
-    private static final Path MANUAL = PROJECT.resolve(System.getProperty("ackrecovery.it.readme", "docs/install.md"));
+    /** Selects the steps of another release. */
+    private static final String OTHER_STEPS = "ackrecovery.it.readme";
+
+    private static final Path MANUAL = PROJECT.resolve(System.getProperty(OTHER_STEPS, "docs/install.md"));
+    private static final Path README = PROJECT.resolve(System.getProperty(OTHER_STEPS, "README.md"));
 
     /** The ids need no account. */
     enum User {
@@ -127,12 +130,16 @@ final class PulsarHost {
         install(conf, Files.readAllLines(MANUAL));
     }
 
-    /** Like {@link #install(String)}, with the README's shorter steps. */
-    void installForTrial(String conf) throws Exception {
+    void installFromReadme(String conf) throws Exception {
+        install(conf, Files.readAllLines(README));
+    }
+
+    /** As the README of 2.0.0 has it: all files, but only the providers' lines. */
+    void installWithoutServlet(String conf) throws Exception {
         install(
                 conf,
-                Files.readAllLines(PROJECT.resolve("README.md")).stream()
-                        .takeWhile(line -> !line.equals("### In a simulation"))
+                Files.readAllLines(MANUAL).stream()
+                        .filter(line -> line.matches("cp .*|transaction\\w+=\\S+"))
                         .toList());
     }
 
@@ -227,6 +234,22 @@ final class PulsarHost {
 
     Ran pulsarAdmin(User user, String arguments) throws Exception {
         return run(user, "pulsar/bin/pulsar-admin " + arguments);
+    }
+
+    /** Runs each printed command of this kind as an operator. */
+    void paste(String diagnosis, String kind) throws Exception {
+        List<String> commands = pulsarAdmin(User.OPERATOR, "ack-recovery " + diagnosis)
+                .out()
+                .lines()
+                .map(String::strip)
+                .filter(line -> line.startsWith("pulsar-admin ") && line.contains(kind))
+                .toList();
+        assertThat(commands).isNotEmpty();
+        for (String command : commands) {
+            assertThat(run(User.OPERATOR, "pulsar/bin/" + command).code())
+                    .as(command)
+                    .isZero();
+        }
     }
 
     Ran check(User user) throws Exception {

@@ -17,8 +17,6 @@ import org.slf4j.LoggerFactory;
  * complete recovery. During an outage the WARNs for attempts are rate-limited across all recoveries. Stack traces are logged at DEBUG.
  */
 public class RecoveryLogger implements RecoveryObserver {
-    private static final String RETRY_OR_SKIP = "Retry or skip it";
-
     private final Logger log;
     private final LineLimit limit;
     private final Map<String, Class<?>> missingRows = new HashMap<>();
@@ -61,11 +59,14 @@ public class RecoveryLogger implements RecoveryObserver {
 
     @Override
     public void stopping(String id, boolean canRetry, boolean canSkip) {
-        remedies.put(
-                id,
-                canSkip
-                        ? RETRY_OR_SKIP
-                        : canRetry ? "Correct the cause, and retry it" : "Start a new recovery, with a new target");
+        remedies.put(id, remedy(canRetry, canSkip));
+    }
+
+    /** The last sentence of the line about a stop. */
+    protected String remedy(boolean canRetry, boolean canSkip) {
+        return canSkip
+                ? "Retry or skip it"
+                : canRetry ? "Correct the cause, and retry it" : "Start a new recovery, with a new target";
     }
 
     @Override
@@ -106,7 +107,7 @@ public class RecoveryLogger implements RecoveryObserver {
                     withoutRow == null || stopped.cause() instanceof TargetFailure
                             ? ""
                             : " The policy has no row for " + Causes.nameOf(withoutRow) + ".",
-                    Objects.requireNonNullElse(remedies.remove(id), RETRY_OR_SKIP));
+                    Objects.requireNonNullElse(remedies.remove(id), remedy(true, true)));
         } else {
             log.debug("Recovery ended: id={}, attempts={}, outcome={}", id, attempts, outcome);
         }

@@ -57,11 +57,14 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
         /** Only an exception changes the exit code. */
         @Override
         public boolean execute(Map<String, Object> options, CommandExecutionContext context) throws Exception {
-            Output output = new Output(text.out(), isSet(options, JSON), text.width());
+            FullReleaseNote note = new FullReleaseNote();
+            boolean json = isSet(options, JSON);
+            Output output = new Output(json ? text.out() : note.watch(text.out()), json, text.width());
             boolean wide = !CHANGES.contains(name) || options.get(TOPIC) != null;
             try {
                 action.run(options, new Recoveries(context.getPulsarAdmin(), Scope.Wanted.of(options, wide)), output);
             } catch (PulsarAdminException failed) {
+                note.read(String.valueOf(failed.getMessage()));
                 // Only our own refusals have no status.
                 throw failed.getStatusCode() != 0
                         ? failed
@@ -69,6 +72,9 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
                                 .lines()
                                 .flatMap(line -> Wrapping.lines("", 2, line, output.width()).stream())
                                 .toArray(String[]::new));
+            } finally {
+                // Scripts read the standard output.
+                note.printIfNeeded(System.err, output.width());
             }
             return true;
         }

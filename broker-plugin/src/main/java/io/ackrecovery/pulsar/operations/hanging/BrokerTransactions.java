@@ -15,6 +15,7 @@ import io.ackrecovery.operations.hanging.Fact;
 import io.ackrecovery.operations.hanging.Ruling;
 import io.ackrecovery.pulsar.brokers.BrokerDirectory;
 import io.ackrecovery.pulsar.brokers.WebLink;
+import io.ackrecovery.pulsar.compat.InstalledServlet;
 import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.logs.CleanUps;
 import io.ackrecovery.pulsar.logs.StoredDecisions;
@@ -157,7 +158,12 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
         searches = new FullSearches(unloaded, clocks);
         firstMessages = new FirstMessages(thread, clock);
         check = new BrokerCheck(
-                settings, clocks, coordinators, search, new LongTransactions(OwnNodes.of(broker), calls));
+                settings,
+                clocks,
+                coordinators,
+                search,
+                new LongTransactions(OwnNodes.of(broker), calls),
+                InstalledServlet.noteIfMissing(broker));
         absent = new AbsentCoordinators(coordinators, search, recovering);
         onDemand = new OnDemandCheck(check, coordinators, absent, search, clocks);
         directory = new BrokerDirectory(broker.getLocalMetadataStore());

@@ -48,6 +48,7 @@ public final class BrokerCheck {
     private final LongTransactions lists;
     private final RemoteQueries remote;
     private final EvidenceSearch evidence;
+    private final String servletNote;
     private final Map<TxnID, TrackedTransaction> transactions = new HashMap<>();
     private Set<TrackedTransaction> logged = Set.of();
     private Set<TxnID> inDoubt = Set.of();
@@ -55,12 +56,15 @@ public final class BrokerCheck {
     private boolean hadLongUnknown;
     private boolean incomplete;
 
+    /** @param servletNote ends each log line that names a command */
     public BrokerCheck(
             HangingSettings settings,
             Clocks clocks,
             Coordinators coordinators,
             EvidenceSearch evidence,
-            LongTransactions lists) {
+            LongTransactions lists,
+            String servletNote) {
+        this.servletNote = servletNote;
         this.lists = lists;
         this.settings = settings;
         this.clocks = clocks;
@@ -292,10 +296,11 @@ public final class BrokerCheck {
                 .filter(tracked -> !logged.contains(tracked))
                 .findFirst()
                 .ifPresent(found -> LOG.warn(
-                        "Transaction hangs, see pulsar-admin ack-recovery find-hanging: transaction={} kind={} total={}",
+                        "Transaction hangs, see pulsar-admin ack-recovery find-hanging: transaction={} kind={} total={}{}",
                         found.id,
                         found.kind(),
-                        hanging.size()));
+                        hanging.size(),
+                        servletNote));
         logged = Set.copyOf(hanging);
         warnIfLongUnknown(now);
         return new HangingReport(
@@ -320,8 +325,9 @@ public final class BrokerCheck {
                 .findAny();
         if (unknown.isPresent() && !hadLongUnknown) {
             LOG.warn(
-                    "No answer about an old transaction, see pulsar-admin ack-recovery find-hanging: transaction={}",
-                    unknown.get().id);
+                    "No answer about an old transaction, see pulsar-admin ack-recovery find-hanging: transaction={}{}",
+                    unknown.get().id,
+                    servletNote);
         }
         hadLongUnknown = unknown.isPresent();
     }

@@ -72,7 +72,12 @@ class BrokerCheckTest {
     private final LongTransactions ofOtherBroker = new LongTransactions(store, calls);
     private long nanos = -Duration.ofDays(1).toNanos();
     private final BrokerCheck check = new BrokerCheck(
-            SETTINGS, new Clocks(() -> now, () -> nanos), coordinators, evidence, new LongTransactions(store, calls));
+            SETTINGS,
+            new Clocks(() -> now, () -> nanos),
+            coordinators,
+            evidence,
+            new LongTransactions(store, calls),
+            "");
 
     BrokerCheckTest() throws MetadataStoreException {}
 

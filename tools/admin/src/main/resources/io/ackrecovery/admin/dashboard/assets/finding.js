@@ -55,7 +55,7 @@ export const step = (texts, commands, buttons = []) =>
   element("li", ...paragraphs(texts), ...buttons, ...groups(commands, ({command}) => command).flatMap(([first]) => commandLines(first)));
 
 /** The server does not have the manual. */
-export const link = (section) => element("p", `More: ${section}, in the unpacked release`);
+export const link = (section) => element("p", `More: ${section}, in the full release, which also has audit and inspect`);
 
 /** Lists of the items with equal keys, in the order of their first items. */
 export function groups(items, key) {

@@ -13,16 +13,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A standalone with the README's set-up, which has no servlet. */
+/** A standalone with only the providers, as the README of 2.0.0 has set it up. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
-class TrialIT {
+class WithoutServletIT {
 
     private static final String TOPIC = "persistent://public/default/orders";
 
     @Test
     void anOpenTransactionKeepsItsMessagesAcrossARestart(@TempDir Path folder) throws Exception {
         PulsarHost host = new PulsarHost(folder);
-        host.installForTrial("standalone.conf");
+        host.installWithoutServlet("standalone.conf");
         assertThat(host.check(User.SERVICE).code()).isZero();
 
         try (JavaProcess standalone = host.startStandalone()) {

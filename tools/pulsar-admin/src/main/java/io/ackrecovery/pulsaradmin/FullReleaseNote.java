@@ -1,0 +1,42 @@
+package io.ackrecovery.pulsaradmin;
+
+import io.ackrecovery.operations.text.Wrapping;
+import java.io.PrintStream;
+import java.util.regex.Pattern;
+
+/**
+ * Says where {@code audit} and {@code inspect} are, once a command's text has named one of them. An installation from
+ * the broker archive lacks both. It looks at the printed text, because most steps come from brokers, of any release.
+ */
+final class FullReleaseNote {
+
+    private static final String TEXT = "audit and inspect are commands of bin/ack-recovery in the full release,"
+            + " ack-recovery-VERSION.tar.gz. The smaller broker archive lacks them. Unpack the full release on a"
+            + " broker's host; no restart is needed.";
+
+    /** Not as a part of a path or of a longer name. */
+    private static final Pattern COMMAND = Pattern.compile("(?<![^\\s'])(audit|inspect)(?=[.,;:']?(\\s|$))");
+
+    private boolean isNeeded;
+
+    /** Returns a stream that passes everything on to {@code target}, in the encoding of {@code target}. */
+    PrintStream watch(PrintStream target) {
+        return new PrintStream(target, true) {
+            @Override
+            public void println(String line) {
+                read(line);
+                target.println(line);
+            }
+        };
+    }
+
+    void read(String text) {
+        isNeeded |= COMMAND.matcher(text).find();
+    }
+
+    void printIfNeeded(PrintStream err, int width) {
+        if (isNeeded) {
+            Wrapping.lines("", 0, TEXT, width).forEach(err::println);
+        }
+    }
+}
