@@ -79,11 +79,24 @@ public record TransactionDoubts(
                     .thenApply(awaits -> awaits ? Optional.of(SNAPSHOT) : Optional.empty());
         }
         if (kind == LogKind.PENDING_ACKS || gap.isEmpty()) {
-            return pendingAcks.of(id);
+            return pendingAcks.of(id).thenApply(preview -> preview.map(each -> withCautions(id, each)));
         }
         return ask(id, BrokerLog.TellOpenAtGap::new)
                 .thenApply(open -> Optional.of(
                         open.map(known -> preview(id, gap.get(), known)).orElseGet(() -> uncounted(id, gap.get()))));
+    }
+
+    /** The reader of a pending-ack log knows only the cautions that hold outside a broker too. */
+    private LossPreview withCautions(String id, LossPreview preview) {
+        List<LossPreview.Caution> cautions = Stream.concat(preview.cautions().stream(), cautions(id).stream())
+                .distinct()
+                .toList();
+        List<String> notes = Stream.concat(
+                        preview.notes().stream(), cautions.stream().map(LossPreview.Caution::note))
+                .distinct()
+                .toList();
+        return new LossPreview(
+                preview.gap(), preview.transactions(), preview.transactionCount(), notes, cautions, preview.coverage());
     }
 
     public LossPreview uncounted(String id, Gap gap) {

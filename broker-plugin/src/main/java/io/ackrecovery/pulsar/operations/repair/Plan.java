@@ -90,20 +90,25 @@ record Plan(List<Damage> damaged) {
         ifAny.accept(
                 each -> each.kind() == Kind.TOPIC && each.hasLostCompacted() && !each.hasChosenNone(),
                 RepairAdvice.LOST_KEYS);
-        ifAny.accept(
-                each -> each.kind() == Kind.SUBSCRIPTION
-                        ? each.isAny()
-                        : each.kind() == Kind.TOPIC
-                                && !Set.of(Compactor.COMPACTION_SUBSCRIPTION)
-                                        .containsAll(each.cursors().keySet()),
-                RepairAdvice.LOST_ACKNOWLEDGEMENTS);
+        ifAny.accept(Plan::losesAcknowledgements, RepairAdvice.LOST_ACKNOWLEDGEMENTS);
         ifAny.accept(Stage.PROTECT::appliesTo, RepairAdvice.LOST_TRANSACTIONS);
         ifAny.accept(Damage::hasLostSnapshots, RepairAdvice.LOST_SNAPSHOTS);
         ifAny.accept(each -> each.hasLostSnapshots() && each.hasSegments(), RepairAdvice.LOST_SEGMENTS);
         ifAny.accept(each -> each.kind() == Kind.TOPIC && !each.schemas().isEmpty(), RepairAdvice.LOST_SCHEMAS);
         ifAny.accept(Damage::hasLostPolicies, RepairAdvice.LOST_POLICIES);
-        all.addAll(Caution.lines(new Caution.Repair(damaged.stream().anyMatch(Stage.PROTECT::appliesTo), cleanUp)));
+        all.addAll(Caution.lines(new Caution.Repair(
+                damaged.stream().anyMatch(Stage.PROTECT::appliesTo),
+                damaged.stream().anyMatch(Plan::losesAcknowledgements),
+                cleanUp)));
         return all;
+    }
+
+    private static boolean losesAcknowledgements(Damage log) {
+        return log.kind() == Kind.SUBSCRIPTION
+                ? log.isAny()
+                : log.kind() == Kind.TOPIC
+                        && !Set.of(Compactor.COMPACTION_SUBSCRIPTION)
+                                .containsAll(log.cursors().keySet());
     }
 
     /** The damage that stays, as sentences. */

@@ -56,7 +56,7 @@ class WayOutTest {
                         "transaction_coordinator_assign-partition-0",
                         "transaction_coordinator_assign-partition-1");
         assertThat(Printed.cautions(beforeSkips(output)))
-                .isEqualTo("STOP_CLIENTS_IF_STOCK NO_STOCK_BROKER NO_FAILOVER");
+                .isEqualTo("DROP_DONE_INPUTS STOP_CLIENTS_IF_STOCK NO_STOCK_BROKER NO_FAILOVER");
         assertThat(output.substring(output.indexOf(SKIP))).doesNotContain(" retry --", "create-subscription");
     }
 

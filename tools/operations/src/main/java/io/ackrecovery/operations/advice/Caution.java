@@ -36,6 +36,13 @@ public enum Caution {
     SKIP_ONLY_IF_GONE(
             step -> step instanceof Skip skip && skip.mayReturn(), GapPreviews.ONLY_IF_GONE, GapPreviews.MAY_RETURN),
 
+    DROP_DONE_INPUTS(
+            Caution::losesAcknowledgements,
+            "If no input may be processed twice, stop the consumers of each damaged subscription first, and keep them stopped",
+            "until no transaction hangs and they drop inputs that already have a result",
+            "This holds even if other clients can keep running, because committed inputs can come again:"
+                    + " see docs/applications.md#inputs-that-come-again."),
+
     ASK_OTHER_CLUSTER(
             onEnd(end -> end.facts().isForeign()),
             "Find out how it has ended elsewhere",
@@ -149,8 +156,11 @@ public enum Caution {
         }
     }
 
-    /** @param mayForget whether a coordinator loses records of transactions */
-    public record Repair(boolean mayForget, CleanUp cleanUp) implements Step {
+    /**
+     * @param mayForget whether a coordinator loses records of transactions
+     * @param mayRedeliver whether a subscription loses acknowledgements
+     */
+    public record Repair(boolean mayForget, boolean mayRedeliver, CleanUp cleanUp) implements Step {
 
         @Override
         public Optional<CleanUp> keeper() {
@@ -217,6 +227,11 @@ public enum Caution {
     private static boolean losesRecordsOfCoordinator(Step step) {
         return (step instanceof Skip skip && skip.kind() == LogKind.COORDINATOR)
                 || (step instanceof Repair repair && repair.mayForget());
+    }
+
+    private static boolean losesAcknowledgements(Step step) {
+        return (step instanceof Skip skip && skip.kind() == LogKind.PENDING_ACKS)
+                || (step instanceof Repair repair && repair.mayRedeliver());
     }
 
     private static boolean hasDoubts(Step step) {

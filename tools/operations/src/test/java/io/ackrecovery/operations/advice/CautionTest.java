@@ -40,7 +40,9 @@ class CautionTest {
     @ParameterizedTest
     @CsvSource({"KEEPS, CLIENTS_MAY_RUN NO_FAILOVER", "ABORTS, STOP_CLIENTS_ON_STOCK NO_STOCK_BROKER NO_FAILOVER"})
     void atALossInACoordinator(CleanUp cleanUp, String lasting) {
-        assertThat(Stream.of(new Caution.Skip(LogKind.COORDINATOR, false, cleanUp), new Caution.Repair(true, cleanUp)))
+        assertThat(Stream.of(
+                        new Caution.Skip(LogKind.COORDINATOR, false, cleanUp),
+                        new Caution.Repair(true, false, cleanUp)))
                 .map(step -> names(Caution.of(List.of(step))))
                 .containsOnly(lasting);
     }
