@@ -1,0 +1,337 @@
+package io.ackrecovery.lines;
+
+import static io.ackrecovery.lines.Payments.ORDERS;
+import static io.ackrecovery.lines.Payments.RESULTS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.Coordinators;
+import io.ackrecovery.it.support.HangingCases;
+import io.ackrecovery.it.support.HangingResource;
+import io.ackrecovery.it.support.OperatorShell;
+import io.ackrecovery.it.support.Pause;
+import io.ackrecovery.it.support.RunningBroker;
+import io.ackrecovery.it.support.TransactionClient;
+import io.ackrecovery.lines.Payments.Attempt;
+import io.ackrecovery.lines.Payments.Commit;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.apache.pulsar.client.admin.PulsarAdmin;
+import org.apache.pulsar.client.admin.Topics;
+import org.apache.pulsar.client.api.Message;
+import org.apache.pulsar.client.api.MessageId;
+import org.apache.pulsar.client.api.transaction.Transaction;
+import org.apache.pulsar.common.naming.SystemTopicNames;
+import org.apache.pulsar.common.policies.data.ManagedLedgerInternalStats;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Both brokers of a pipeline are killed within its transactions, and a ledger of each kind is lost. An operator pastes
+ * what the tools print, and follows {@code docs/applications.md}. In the end, each order has exactly one payment.
+ */
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
+class CrashedPipelineIT {
+
+    private static final String DIAGNOSE = "pulsar-admin ack-recovery diagnose";
+    private static final String PIPELINE = TransactionClient.SUBSCRIPTION;
+    private static final String BOOKS = "books";
+    private static final String COORDINATOR =
+            SystemTopicNames.TRANSACTION_COORDINATOR_ASSIGN.getPartition(0).toString();
+    private static final String COME_AGAIN = "docs/applications.md#inputs-that-come-again";
+    private static final Pattern RANGE = Pattern.compile("was sent between (\\S+) and (\\S+)\\.");
+
+    private static final List<String> UNTIL_THE_CRASH = List.of(
+            "managedLedgerMaxEntriesPerLedger=" + BrokerCluster.ENTRIES_PER_LEDGER,
+            "managedLedgerMinLedgerRolloverTimeMinutes=0",
+            // As if the crash came within a second: only the pending-ack log has the acknowledgements.
+            "managedLedgerDefaultMarkDeleteRateLimit=0.0001",
+            "managedLedgerCursorPositionFlushSeconds=3600",
+            "metadataStoreSessionTimeoutMillis=300000");
+
+    /** The times that a skip has printed. */
+    private record Range(Instant from, Instant to) {
+        static Range of(String printed) {
+            MatchResult times = find(RANGE, printed);
+            return new Range(Instant.parse(times.group(1)), Instant.parse(times.group(2)));
+        }
+    }
+
+    @TempDir
+    Path folder;
+
+    private final Payments.Log log = new Payments.Log();
+    private BrokerCluster cluster;
+    private TwoBrokers brokers;
+    private List<Integer> nearLostAcknowledgements = List.of();
+
+    @BeforeEach
+    void start() throws Exception {
+        cluster = BrokerCluster.withoutGarbageCollection(1);
+        try (RunningBroker first = cluster.runWithoutClient(BrokerCluster.OURS, conf -> {})) {
+            first.broker().getAdminClient().namespaces().createNamespace("public/far", Set.of("it"));
+        }
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        if (brokers == null) {
+            cluster.close();
+        } else {
+            brokers.stop();
+        }
+    }
+
+    @Test
+    void thePrintedCommandsEndTheIncident() throws Exception {
+        restartWithout(runUntilTheCrash());
+
+        String wayOut = paste(DIAGNOSE);
+        List<String> commands = commands(wayOut);
+        // The ledgers cannot be restored.
+        commands.removeIf(command -> command.contains(" retry "));
+        assertThat(commands)
+                .satisfiesExactly(
+                        keep -> assertThat(keep).contains("create-subscription", ORDERS),
+                        topic -> assertThat(topic).contains(" skip ", RESULTS),
+                        subscription -> assertThat(subscription).contains(" skip ", ORDERS),
+                        coordinator -> assertThat(coordinator).contains(" skip ", COORDINATOR),
+                        release -> assertThat(release).contains("unsubscribe", ORDERS));
+        assertThat(wayOut).containsSubsequence(COME_AGAIN, commands.get(0));
+        paste(commands.get(0));
+        Range lostResults = Range.of(paste(commands.get(1)));
+        assertThat(paste(preview(commands.get(2)))).containsOnlyOnce(COME_AGAIN);
+        String skipped = paste(commands.get(2));
+        assertThat(skipped).contains(COME_AGAIN);
+        paste(commands.get(3));
+
+        endTransactionsInDoubt();
+        assertThat(paste(DIAGNOSE)).contains("Found nothing wrong");
+
+        List<Integer> paid = resume(Range.of(skipped).to());
+        List<Attempt> missing = log.byTransaction.values().stream()
+                .filter(attempt -> attempt.commit() != Commit.NOT_CALLED && !paid.contains(attempt.order()))
+                .toList();
+        assertThat(missing)
+                .isNotEmpty()
+                .allSatisfy(attempt -> assertThat(attempt.sent()).isBetween(lostResults.from(), lostResults.to()));
+
+        long firstLedger = brokers.far().ledgersOf(ORDERS).get(0);
+        brokers.far().unload(ORDERS);
+        assertThat(trimOrders()).contains(firstLedger);
+        redo(lostResults, paid);
+        paste(commands.get(4));
+        Pause.until(() -> !trimOrders().contains(firstLedger));
+
+        try (Payments payments = new Payments(brokers.near().client(), PIPELINE, log)) {
+            for (String subscription : List.of(BOOKS, "new")) {
+                assertThat(paid(payments, subscription))
+                        .containsExactlyInAnyOrderElementsOf(
+                                IntStream.range(0, log.orders).boxed().toList());
+            }
+        }
+    }
+
+    /** Returns a ledger of each kind. */
+    private List<Long> runUntilTheCrash() throws Exception {
+        try (BrokerProcess near = BrokerProcess.start(cluster, folder.resolve("near"), UNTIL_THE_CRASH);
+                BrokerProcess far = BrokerProcess.start(cluster, folder.resolve("far"), UNTIL_THE_CRASH)) {
+            near.own(COORDINATOR, RESULTS);
+            far.own(ORDERS);
+            PulsarAdmin admin = near.admin();
+            admin.topics().createSubscription(RESULTS, BOOKS, MessageId.earliest);
+            try (TransactionClient client = new TransactionClient(near.serviceUrl(), Pause.TIMEOUT)) {
+                Payments payments = new Payments(client, PIPELINE, log);
+                pay(payments, 3);
+                // While it is open, Pulsar trims no log, and every replay of the results begins here.
+                payments.order();
+                payments.prepare(payments.receive());
+                pay(payments, 8);
+                long ofResults = lastLedger(admin.topics().getInternalStats(RESULTS));
+                pay(payments, 12);
+                // Each order has at least two records, so the current ledger ends within five orders on either side.
+                nearLostAcknowledgements =
+                        IntStream.range(log.orders - 5, log.orders + 5).boxed().toList();
+                long ofAcknowledgements = lastLedger(admin.transactions()
+                        .getPendingAckInternalStats(ORDERS, PIPELINE, false)
+                        .pendingAckLogStats
+                        .managedLedgerInternalStats);
+                pay(payments, 6);
+
+                payments.order();
+                Transaction halfCommitted = payments.prepare(payments.receive());
+                payments.order();
+                payments.sendResult(payments.receive());
+                payments.order();
+
+                // The result gets its commit marker, and the order does not.
+                long entries = admin.topics().getInternalStats(RESULTS).entriesAddedCounter;
+                far.kill();
+                payments.commitWithoutAnswer(halfCommitted);
+                Pause.until(() -> admin.topics().getInternalStats(RESULTS).entriesAddedCounter > entries);
+                long ofCoordinator = lastLedger(admin.transactions()
+                        .getCoordinatorInternalStats(0, false)
+                        .transactionLogStats
+                        .managedLedgerInternalStats);
+                near.kill();
+                return List.of(ofResults, ofAcknowledgements, ofCoordinator);
+            }
+        }
+    }
+
+    /** Every fourth order is paid only at its second attempt. */
+    private static void pay(Payments payments, int orders) throws Exception {
+        for (int i = 0; i < orders; i++) {
+            if (payments.order() % 4 == 2) {
+                TransactionClient.abort(payments.prepare(payments.receive()));
+            }
+            payments.pay(payments.receive());
+        }
+    }
+
+    private static long lastLedger(ManagedLedgerInternalStats stats) {
+        return Long.parseLong(stats.lastConfirmedEntry.split(":", -1)[0]);
+    }
+
+    private void restartWithout(List<Long> ledgers) throws Exception {
+        RunningBroker near = cluster.runWithoutClient(BrokerCluster.OURS, HangingResource::configure);
+        for (long ledger : ledgers) {
+            near.broker().getBookKeeperClient().deleteLedger(ledger);
+        }
+        HangingCases.own(near.broker(), "pulsar/system");
+        HangingCases.own(near.broker(), "public/default");
+        RunningBroker far = cluster.runWithoutClient(BrokerCluster.OURS, HangingResource::configure);
+        HangingCases.own(far.broker(), "public/far");
+        brokers = new TwoBrokers(
+                cluster, near, far, new OperatorShell(folder, near.broker().getWebServiceAddress()), folder);
+
+        // The loads that clients cause when they reconnect, before the operator stops them.
+        var unused = Coordinators.of(near.broker()).connect(0);
+        topics().getSubscriptions(ORDERS);
+        topics().getSubscriptions(RESULTS);
+        new DiagnosisResource(near).ofCluster("coordinator_stopped");
+        new DiagnosisResource(near).ofCluster("recovery_stopped", "2 recoveries");
+    }
+
+    /** The application's log decides. Where it does not know the outcome, the preview must. */
+    private void endTransactionsInDoubt() throws Exception {
+        String findHanging = "pulsar-admin ack-recovery find-hanging";
+        assertThat(commands(paste(DIAGNOSE))).contains(findHanging);
+        Map<String, List<String>> found = brokers.findHanging();
+        assertThat(found.keySet()).map(id -> log.byTransaction.get(id).commit()).contains(Commit.UNANSWERED);
+        for (Map.Entry<String, List<String>> each : found.entrySet()) {
+            Commit commit = log.byTransaction.get(each.getKey()).commit();
+            String end = commit == Commit.NOT_CALLED ? " --abort " : " --commit ";
+            List<String> right =
+                    each.getValue().stream().filter(line -> line.contains(end)).toList();
+            assertThat(right).as("%s of %s", end, each).hasSize(1);
+            if (commit == Commit.UNANSWERED) {
+                assertThat(paste(preview(right.get(0)))).contains("Decision: commit", "applies its acknowledgements");
+            }
+            paste(right.get(0));
+        }
+    }
+
+    /** The steps of "Inputs that come again". Returns the orders that have a payment at the end of the input. */
+    private List<Integer> resume(Instant mayComeAgainUntil) throws Exception {
+        try (Payments payments = new Payments(brokers.near().client(), PIPELINE, log)) {
+            List<Integer> paid = paid(payments, BOOKS);
+            List<Integer> dropped = new ArrayList<>();
+            int last = payments.order();
+            Message<Integer> order;
+            do {
+                order = payments.receive();
+                if (!published(order).isAfter(mayComeAgainUntil) && paid.contains(order.getValue())) {
+                    dropped.add(order.getValue());
+                    payments.drop(order);
+                } else {
+                    payments.pay(order);
+                }
+            } while (order.getValue() != last);
+            assertThat(dropped)
+                    .as("paid orders that came again, which only a lost acknowledgement may cause")
+                    .isNotEmpty()
+                    .isSubsetOf(nearLostAcknowledgements);
+            Pause.until(() -> topics().getStats(ORDERS, true)
+                            .getSubscriptions()
+                            .get(PIPELINE)
+                            .getMsgBacklog()
+                    == 0);
+            return paid(payments, BOOKS);
+        }
+    }
+
+    /** The steps of "Redo lost results". */
+    private void redo(Range lost, List<Integer> paid) throws Exception {
+        MatchResult first = find(
+                Pattern.compile("\"ledgerId\" : (-?\\d+),\\s+\"entryId\" : (-?\\d+)"),
+                paste("pulsar-admin topics get-message-id --datetime "
+                        + lost.from().minus(Duration.ofMinutes(10)) + " " + ORDERS));
+        paste("pulsar-admin topics create-subscription -s redo -m %s:%s %s"
+                .formatted(first.group(1), first.group(2), ORDERS));
+        try (Payments payments = new Payments(brokers.near().client(), "redo", log)) {
+            for (var order = payments.receive(); !published(order).isAfter(lost.to()); order = payments.receive()) {
+                if (!paid.contains(order.getValue())) {
+                    payments.pay(order);
+                }
+            }
+        }
+        paste("pulsar-admin topics unsubscribe -s redo " + ORDERS);
+    }
+
+    /** Fails if an order has two payments, or one whose commit was never called. */
+    private List<Integer> paid(Payments payments, String subscription) throws Exception {
+        List<Message<Integer>> results = payments.results(subscription);
+        assertThat(results).map(log::of).noneMatch(attempt -> attempt.commit() == Commit.NOT_CALLED);
+        List<Integer> orders = results.stream().map(Message::getValue).toList();
+        assertThat(orders).doesNotHaveDuplicates();
+        return orders;
+    }
+
+    /** Returns the ledgers that remain. */
+    private List<Long> trimOrders() throws Exception {
+        topics().getSubscriptions(ORDERS);
+        topics().trimTopic(ORDERS);
+        return brokers.far().ledgersOf(ORDERS);
+    }
+
+    private Topics topics() throws Exception {
+        return brokers.near().broker().getAdminClient().topics();
+    }
+
+    private String paste(String command) throws Exception {
+        return brokers.shell().paste(command);
+    }
+
+    private static String preview(String command) {
+        return command.replace(" --yes", "");
+    }
+
+    private static Instant published(Message<Integer> order) {
+        return Instant.ofEpochMilli(order.getPublishTime());
+    }
+
+    private static MatchResult find(Pattern pattern, String printed) {
+        assertThat(printed).containsPattern(pattern);
+        return pattern.matcher(printed).results().findFirst().orElseThrow();
+    }
+
+    private static List<String> commands(String printed) {
+        return new ArrayList<>(printed.lines()
+                .map(String::strip)
+                .filter(line -> line.startsWith("pulsar-admin "))
+                .toList());
+    }
+}
