@@ -349,7 +349,9 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
         ReservedIds replayed = new ReservedIds(
                 new TransactionCounter(Math.max(last, transactions.highestId())),
                 kept.upTo(getManagedLedger().getLedgersInfo().lastKey()));
-        ReservedIds reserved = (transactions.isIncomplete() ? replayed.afterSkip() : replayed)
+        ReservedIds reserved = (transactions.isIncomplete() || hasDroppedNumbers(replayed.counter())
+                        ? replayed.afterSkip()
+                        : replayed)
                 .keeping(transactions.lastGap())
                 .beyond(highestDecided, clock.millis());
         // First, because a counter that has moved does not show which numbers it has passed.
@@ -363,6 +365,12 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
                     ids.moveTo(highest);
                     return LogProperties.set(getManagedLedger(), HIGHEST_ID, String.valueOf(highest));
                 }));
+    }
+
+    /** A stock broker drops a last ledger that a repair has closed as empty, and leaves the counter behind its records. */
+    private boolean hasDroppedNumbers(TransactionCounter counter) {
+        return !losses.equals(Losses.NONE)
+                && forgotten.lastRead().stream().anyMatch(lost -> !counter.hasPassed(lost.leastBits()));
     }
 
     /**

@@ -36,6 +36,7 @@ import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.metadata.api.MetadataStore;
 import org.apache.pulsar.metadata.bookkeeper.PulsarMetadataBookieDriver;
 import org.apache.pulsar.transaction.coordinator.exceptions.CoordinatorException.TransactionNotFoundException;
+import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
 import org.apache.zookeeper.ZooKeeperMain;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -129,6 +130,33 @@ class DeletedClusterIT {
             assertThat(text(decision())).contains("COMMIT");
             assertThat(text(KEPT).orElseThrow()).startsWith("1 0:0 0-");
             assertThat(text(FORGOTTEN)).isEmpty();
+        }
+    }
+
+    /** A stock broker has dropped a ledger that a repair has closed as empty, and with it the newest numbers. */
+    @Test
+    void aForgottenNumberOfTheSamePulsarClusterIsTakenBackBeyondTheCounter() throws Exception {
+        try (RunningBroker broker = run(BrokerCluster.OURS)) {
+            TxnID forgotten = new TxnID(7, 5);
+            Coordinators coordinators = Coordinators.of(broker.broker());
+            coordinators.load(7);
+            long dropped = coordinators.ledgers(7).get(0);
+            coordinators.unload(7);
+            coordinators.load(7);
+            coordinators.commit(coordinators.begin(7));
+            coordinators.unload(7);
+            store().put(
+                            pathOfLosses(Coordinators.log(7)),
+                            ("1\nend " + dropped + " 0").getBytes(UTF_8),
+                            Optional.empty())
+                    .get();
+            store().put("/ack-recovery/forgotten/7-5", new byte[0], Optional.empty())
+                    .get();
+
+            coordinators.loadEventually(7);
+
+            assertThat(coordinators.status(forgotten)).isEqualTo(TxnStatus.OPEN);
+            assertThat(coordinators.begin(7).getLeastSigBits()).isGreaterThan(forgotten.getLeastSigBits());
         }
     }
 
