@@ -31,13 +31,18 @@ final class OrphanLog {
      * on another broker would not, so the topic must be open. Never fails.
      */
     static CompletableFuture<Void> deleteIfLeftBy(LiveSubscription live) {
-        if (!FailedDeletion.isRemoved(live) || live.topic().isClosingOrDeleting()) {
+        // Pulsar keeps the log of a non-durable subscription, which never has a stored cursor.
+        if (!FailedDeletion.isRemoved(live)
+                || !live.subscription().getCursor().isDurable()
+                || live.topic().isClosingOrDeleting()) {
             return completedFuture(null);
         }
         return Stages.call(live.log()::find)
                 .thenCompose(found -> found.flatMap(TopicLog::known)
-                        .map(config ->
-                                hasCursor(live).thenCompose(has -> has ? completedFuture(null) : delete(live, config)))
+                        .map(config -> hasCursor(live)
+                                .thenCompose(has -> has || live.topic().isClosingOrDeleting()
+                                        ? completedFuture(null)
+                                        : delete(live, config)))
                         .orElseGet(() -> completedFuture(null)))
                 .exceptionally(failure -> {
                     LOG.warn(

@@ -18,6 +18,7 @@ import io.ackrecovery.it.support.TransactionClient;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
@@ -224,6 +225,36 @@ class FailedDeletionIT {
         assertThat(REMOVALS.count(SubscriptionLogs.name(deleted.topic()))).isOne();
         broker.unload(created.topic());
         assertThat(created.delivered()).isEmpty();
+    }
+
+    /** Pulsar removes such a subscription with its last consumer, and keeps its log. It never has a stored cursor. */
+    @Test
+    void theLogOfANonDurableSubscriptionStays() throws Exception {
+        String topic = TOPICS + "non-durable";
+        String log = SubscriptionLogs.name(topic);
+        broker.client().subscribe(topic, "keeps-the-messages").close();
+        broker.client().produce(topic, 2);
+        long ledger;
+        try (Consumer<Integer> consumer =
+                broker.client().subscribeNonDurable(topic).get()) {
+            TransactionClient.ack(consumer, broker.client().begin(), 1);
+            ledger = broker.ledgersOfLog(topic).get(0);
+        }
+        Pause.until(() -> broker.subscription(topic) == null);
+        broker.tap().failReads(ledger, Integer.MAX_VALUE);
+        CompletableFuture<Consumer<Integer>> again = broker.client().subscribeNonDurable(topic);
+        Pause.until(() -> broker.subscription(topic) != null
+                && broker.subscription(topic).getPendingAckHandle().checkIfPendingAckStoreInit());
+
+        CompletableFuture<Void> closed = broker.subscription(topic).close(true, Optional.empty());
+        broker.loaded(topic).getSubscriptions().remove(SUBSCRIPTION);
+        await(closed);
+        broker.tap().failReads(ledger, 0);
+
+        try (Consumer<Integer> consumer = again.get(30, TimeUnit.SECONDS)) {
+            assertThat(REMOVALS.count(log)).isZero();
+            assertThat(broker.client().deliveredBeforeNext(consumer)).containsExactly(1);
+        }
     }
 
     /** Returns the repeated deletion, which then waits to delete the cursor. */

@@ -21,6 +21,7 @@ import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.PulsarClientException;
 import org.apache.pulsar.client.api.Schema;
 import org.apache.pulsar.client.api.SubscriptionInitialPosition;
+import org.apache.pulsar.client.api.SubscriptionMode;
 import org.apache.pulsar.client.api.SubscriptionType;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TransactionCoordinatorClient;
@@ -119,6 +120,10 @@ public final class TransactionClient implements AutoCloseable {
     /** Completes when the broker has accepted the consumer, or has rejected it for good. */
     public CompletableFuture<Consumer<Integer>> subscribeAsync(String topic) {
         return consumer(topic).subscribeAsync();
+    }
+
+    public CompletableFuture<Consumer<Integer>> subscribeNonDurable(String topic) {
+        return consumer(topic).subscriptionMode(SubscriptionMode.NonDurable).subscribeAsync();
     }
 
     private ConsumerBuilder<Integer> consumer(String topic) {
