@@ -396,8 +396,12 @@ class OwnMetadataIT {
                 .isPresent());
     }
 
+    /** A list of long transactions is not written again once they have ended, so its failure is only forgotten. */
     private static void awaitNoFinding() {
-        Pause.until(() -> causes().stream().noneMatch(cause -> cause.startsWith("metadata_")));
+        Pause.until(() -> diagnosis.get("/cluster").findParents("cause").stream()
+                .filter(finding -> finding.get("cause").asText().startsWith("metadata_"))
+                .flatMap(finding -> finding.findValuesAsText("text").stream())
+                .noneMatch(line -> line.startsWith("Broker ") && !line.contains("/long-transactions/")));
     }
 
     private static List<String> causes() throws Exception {
