@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.buffer;
 import io.ackrecovery.pulsar.compat.InstalledServlet;
 import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.logs.LeftoverEnd;
+import io.ackrecovery.pulsar.logs.LowWaterMarks;
 import io.ackrecovery.pulsar.logs.OpenTransactions;
 import io.ackrecovery.store.internal.Decision;
 import java.util.ArrayList;
@@ -47,7 +48,9 @@ final class Leftovers {
 
     /** Runs {@code abort} at once unless the transaction is a leftover. */
     CompletableFuture<Void> abort(TxnID transaction, long lowWaterMark, Supplier<CompletableFuture<Void>> abort) {
-        if (transaction.getLeastSigBits() > lowWaterMark || !isOpen(transaction)) {
+        if (lowWaterMark == LowWaterMarks.KEEP_OTHERS
+                || transaction.getLeastSigBits() > lowWaterMark
+                || !isOpen(transaction)) {
             return abort.get().thenRun(() -> onEnded(transaction));
         }
         CompletableFuture<Void> answer = new CompletableFuture<>();

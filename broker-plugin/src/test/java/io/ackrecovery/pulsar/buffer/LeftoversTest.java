@@ -12,6 +12,7 @@ import static org.mockito.Mockito.doReturn;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
+import io.ackrecovery.pulsar.logs.LowWaterMarks;
 import io.ackrecovery.store.internal.Decision;
 import io.ackrecovery.store.internal.KeptIds;
 import io.ackrecovery.store.record.TxnId;
@@ -92,6 +93,20 @@ class LeftoversTest {
 
         assertThat(abort(id(9))).isCompleted();
         assertThat(ends).containsExactly("abort 9");
+    }
+
+    /** A client can send any number. */
+    @Test
+    void theAbortOfACleanUpStartsNoOtherOne() {
+        TxnID lowest = new TxnID(0, LowWaterMarks.KEEP_OTHERS);
+        open.put(lowest, PositionFactory.create(0, 10));
+        CompletableFuture<Void> marker = new CompletableFuture<>();
+
+        CompletableFuture<Void> aborted = leftovers.abort(lowest, LowWaterMarks.KEEP_OTHERS, () -> marker);
+
+        assertThat(ends).isEmpty();
+        marker.complete(null);
+        assertThat(aborted).isCompleted();
     }
 
     @Test
