@@ -6,6 +6,7 @@ import io.ackrecovery.admin.RecoveryFeed;
 import io.ackrecovery.admin.diagnose.Diagnoses;
 import io.ackrecovery.admin.hanging.HangingReport;
 import io.ackrecovery.admin.hanging.HangingTransactions;
+import io.ackrecovery.admin.history.StoredHistory;
 import io.ackrecovery.admin.http.AdminServlet;
 import io.ackrecovery.admin.internal.Repairs;
 import io.ackrecovery.admin.recoveries.Refusal;
@@ -21,6 +22,8 @@ import io.ackrecovery.pulsar.operations.diagnose.BrokerDiagnoses;
 import io.ackrecovery.pulsar.operations.diagnose.TopicWatch;
 import io.ackrecovery.pulsar.operations.diagnose.UnfinishedRecoveries;
 import io.ackrecovery.pulsar.operations.hanging.BrokerTransactions;
+import io.ackrecovery.pulsar.operations.history.AutomaticSkips;
+import io.ackrecovery.pulsar.operations.history.BrokerHistory;
 import io.ackrecovery.pulsar.operations.repair.BrokerRepairs;
 import io.ackrecovery.pulsar.runtime.BrokerSettings;
 import io.ackrecovery.pulsar.runtime.LogOwners;
@@ -67,6 +70,7 @@ final class BrokerAdmin {
     private final RecoveryFeed feed = new RecoveryFeed();
     private final LossBook losses = new LossBook();
     private final LastSteps lastSteps = new LastSteps();
+    private final AutomaticSkips automaticSkips = new AutomaticSkips();
     private final UnfinishedRecoveries unfinished;
     private final LastSkip lastSkip;
 
@@ -78,7 +82,7 @@ final class BrokerAdmin {
     }
 
     RecoveryObserver observer() {
-        return RecoveryObserver.all(lastSkip, losses, unfinished, feed);
+        return RecoveryObserver.all(lastSkip, losses, automaticSkips, unfinished, feed);
     }
 
     /** Also answers the other nodes of the cluster, and checks for hanging transactions until the system ends. */
@@ -102,6 +106,10 @@ final class BrokerAdmin {
                         broker,
                         clock,
                         settings.admin().answerTimeout()));
+        StoredHistory history =
+                new BrokerHistory(broker, hanging.routes(), settings.admin().answerTimeout());
+        replay.history().storeIn(history);
+        automaticSkips.start(node);
         Optional<TopicWatch> watch = tools.start(Tool.TOPIC_WATCH, () -> startWatch(replay));
         return new AdminServlet(
                 settings.admin(),
@@ -110,8 +118,8 @@ final class BrokerAdmin {
                 Optional.of(link),
                 Optional.of(new LazyDiagnoses(
                         new LazyTool<>(tools, Tool.DIAGNOSE, () -> startDiagnoses(replay, node, hanging, watch)))),
-                Optional.of(
-                        new LazyRepairs(new LazyTool<>(tools, Tool.REPAIR, () -> startRepairs(replay, node, hanging)))),
+                Optional.of(new LazyRepairs(
+                        new LazyTool<>(tools, Tool.REPAIR, () -> startRepairs(replay, node, hanging, history)))),
                 API_BASE,
                 request -> BrokerCaller.of(broker, settings.access(), request));
     }
@@ -206,12 +214,12 @@ final class BrokerAdmin {
         return diagnoses;
     }
 
-    private Repairs startRepairs(Replay replay, AdminContext node, Hanging hanging) {
+    private Repairs startRepairs(Replay replay, AdminContext node, Hanging hanging, StoredHistory history) {
         if (tools.whyOff(Tool.HANGING).isPresent()) {
             throw tools.refusal(Tool.HANGING);
         }
-        BrokerRepairs repairs =
-                new BrokerRepairs(replay.broker(), node.recoveries(), unfinished, hanging.coordinatorLoader(), clock);
+        BrokerRepairs repairs = new BrokerRepairs(
+                replay.broker(), node.recoveries(), unfinished, hanging.coordinatorLoader(), history::put, clock);
         atEnd(replay, repairs::close);
         return repairs;
     }

@@ -8,6 +8,8 @@ import static io.ackrecovery.lines.MetadataWrite.CLUSTER;
 import static io.ackrecovery.lines.MetadataWrite.COUNTER;
 import static io.ackrecovery.lines.MetadataWrite.DECISION;
 import static io.ackrecovery.lines.MetadataWrite.HAD_TRANSACTIONS;
+import static io.ackrecovery.lines.MetadataWrite.HISTORY;
+import static io.ackrecovery.lines.MetadataWrite.HISTORY_DELETION;
 import static io.ackrecovery.lines.MetadataWrite.IDLE_CURSOR;
 import static io.ackrecovery.lines.MetadataWrite.KEPT_OPEN;
 import static io.ackrecovery.lines.MetadataWrite.LONG_TRANSACTIONS;
@@ -39,13 +41,16 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.ManagedLedger;
@@ -325,6 +330,40 @@ class LostAnswersIT {
         try (Consumer<Integer> consumer = client.subscribe(topic)) {
             assertThat(client.deliveredBeforeNext(consumer)).containsExactly(1, 2, 3);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Loses({HISTORY, HISTORY_DELETION})
+    void theRecordOfAnEndIsStoredOnceAndReplacesTheOldest(boolean getsError) throws Exception {
+        String topic = TOPICS + "on-record-" + getsError;
+        TxnID id = new HangingCases(broker).sendAfterCommit(topic);
+        List<String> old = IntStream.range(0, 1_000)
+                .mapToObj(time -> HISTORY.row + "%013d-end-%016x".formatted(time, 0))
+                .toList();
+        store.put("/ack-recovery/history", new byte[0], Optional.empty()).get();
+        CompletableFuture.allOf(old.stream()
+                        .map(path -> store.put(path, new byte[0], Optional.empty()))
+                        .toArray(CompletableFuture<?>[]::new))
+                .get();
+        if (getsError) {
+            ANSWERS.fail(HISTORY, "-end-");
+        } else {
+            ANSWERS.lose(HISTORY, "-end-");
+        }
+        ANSWERS.loseEach(HISTORY_DELETION);
+
+        assertThat(new HangingResource(broker).send(id, "commit", topic)).startsWith("200");
+
+        ANSWERS.await();
+        Pause.until(() -> store.get(old.get(0)).get().isEmpty());
+        List<String> contents = new ArrayList<>();
+        for (String name : store.getChildrenFromStore("/ack-recovery/history").get()) {
+            if (!name.startsWith("0")) {
+                contents.add(textOf(HISTORY.row + name));
+            }
+        }
+        assertThat(contents).filteredOn(text -> text.contains(topic)).hasSize(1);
     }
 
     @Test

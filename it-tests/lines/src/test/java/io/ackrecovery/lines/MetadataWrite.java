@@ -23,6 +23,8 @@ enum MetadataWrite implements Predicate<Write> {
     USED_LEDGER("/ack-recovery/used-ledgers/", Form.NODE),
     KEPT_OPEN("/ack-recovery/kept-open/", Form.NODE),
     LONG_TRANSACTIONS("/ack-recovery/long-transactions/", Form.NODE),
+    HISTORY("/ack-recovery/history/", Form.NODE),
+    HISTORY_DELETION("/ack-recovery/history/", Form.DELETION),
     CLUSTER("/ack-recovery/cluster", Form.NODE),
     NODE("/ack-recovery/nodes/", Form.NODE),
     NODE_DELETION("/ack-recovery/nodes/", Form.DELETION),

@@ -14,6 +14,10 @@ import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SubscriptionLogs;
 import io.ackrecovery.it.support.TransactionClient;
 import io.ackrecovery.it.support.ZooKeeperRelay;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -328,6 +332,31 @@ class OwnMetadataIT {
         broker.broker().getAdminClient().topics().delete(kind.topic(), true);
         assertServes(TOPICS + "after-the-skip");
         awaitNoFinding();
+    }
+
+    @Test
+    void anEndDoesNotWaitForItsRecord() throws Exception {
+        String topic = TOPICS + "on-record";
+        TxnID late = new HangingCases(broker).sendAfterCommit(topic);
+        store.put(ROOT + "/history", new byte[0], Optional.empty()).get();
+        allow(ROOT + "/history", NOTHING);
+
+        assertThat(new HangingResource(broker).send(late, "commit", topic)).startsWith("200");
+
+        try (Consumer<Integer> consumer = client.subscribe(topic)) {
+            assertThat(client.deliveredBeforeNext(consumer)).containsExactly(0, 1, 2, 3);
+        }
+        diagnosis.ofCluster(NOT_STORED, "the write of " + ROOT + "/history", "the history can lack", GRANT);
+        assertThat(history()).contains("The stored records cannot be read", "could not store");
+        allow(ROOT, Perms.ALL);
+        Pause.until(() -> history().contains(topic));
+        awaitNoFinding();
+    }
+
+    private static String history() throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(broker.api() + "/api/v1/history?stored=true"))
+                .build();
+        return HttpClient.newHttpClient().send(request, BodyHandlers.ofString()).body();
     }
 
     @Test

@@ -86,10 +86,13 @@ class RepairIT {
         bookies.reload(topic);
         assertThat(bookies.delivered(topic, SUBSCRIPTION)).containsExactly(1, 2, 3);
         assertThat(bookies.repairOf("public/written").repair().get("totals")).isEmpty();
+        assertThat(shell.paste("pulsar-admin ack-recovery history --topic " + topic))
+                .containsOnlyOnce("  repair")
+                .containsSubsequence("by 127.0.0.1", "repaired", "topic public/written/orders: lost (topic): entries");
     }
 
     @Test
-    void keepsTheBeginningOfALedgerThatHasLostItsEnd() throws Exception {
+    void keepsTheBeginningOfALedgerThatHasLostItsEnd(@TempDir Path folder) throws Exception {
         String topic = bookies.newTopic("public/end");
         long ledger = Collections.max(broker.ledgersOf(topic));
         bookies.commit(topic, 0);
@@ -118,6 +121,9 @@ class RepairIT {
         recovery.end(doubtful.getTxnID().toString(), "commit");
         bookies.restore();
         assertThat(bookies.delivered(topic, SUBSCRIPTION)).containsExactly(0, 1);
+        assertThat(new OperatorShell(folder, broker.broker().getWebServiceAddress())
+                        .paste("pulsar-admin ack-recovery history --topic " + topic))
+                .containsSubsequence("commit of transaction " + doubtful.getTxnID(), "repair", "ends of ledgers 1");
     }
 
     @Test

@@ -113,6 +113,11 @@ class RightsIT {
             GET  recoveries/{id}/preview            TOPIC       200 recoveries/SUBSCRIPTION_LOG/preview
             GET  recoveries/{id}/preview            COORDINATOR 409 recoveries/COORDINATOR_LOG/preview
             GET  history                            READ_ALL    200
+            GET  history                            READ_ALL    200 history?stored=true
+            GET  history                            TOPIC       200 history?topic=shop/app/orders
+            GET  history                            NAMESPACE   200 history?namespace=shop/app
+            GET  history                            COORDINATOR 200 history?namespace=pulsar/system
+            GET  history                            COORDINATOR 200 history?topic=ASSIGN
             GET  events                             READ_ALL    400 events?x=1
             GET  cluster                            READ_ALL    200
             GET  cluster/node                       READ_ALL    200

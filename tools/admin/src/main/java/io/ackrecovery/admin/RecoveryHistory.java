@@ -1,5 +1,6 @@
 package io.ackrecovery.admin;
 
+import io.ackrecovery.admin.history.StoredHistory;
 import io.ackrecovery.supervisor.policy.AttemptGivenUp;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.policy.Verdict;
@@ -16,6 +17,7 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -31,6 +33,7 @@ public final class RecoveryHistory implements RecoveryObserver {
     private final InstantSource clock;
     private final List<Event> events = new ArrayList<>();
     private final Set<String> failed = new LinkedHashSet<>();
+    private volatile Optional<StoredHistory> stored = Optional.empty();
 
     /**
      * @param type an outcome or a command, as in the admin API
@@ -43,6 +46,16 @@ public final class RecoveryHistory implements RecoveryObserver {
     public RecoveryHistory(int max, InstantSource clock) {
         this.max = max;
         this.clock = clock;
+    }
+
+    /** For the plug-in only, because {@link StoredHistory} is no API. The admin API then also stores what is given up. */
+    public void storeIn(StoredHistory store) {
+        stored = Optional.of(store);
+    }
+
+    /** For the admin API only. Empty outside a broker. */
+    public Optional<StoredHistory> stored() {
+        return stored;
     }
 
     /** Records an accepted command. The recovery may have stopped again since the command was sent. */

@@ -168,6 +168,15 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
                         (options, recoveries, output) ->
                                 new Repair(recoveries.api(), output).run(options, isSet(options, YES))),
                 new Command(
+                        "history",
+                        "Shows the stored skips, repairs and ended transactions of all brokers, the latest first",
+                        List.of(
+                                option("Only this topic or partitioned topic", TOPIC, "-t"),
+                                option("Only this namespace, TENANT/NAMESPACE", NAMESPACE, "-n"),
+                                flag("Print JSON", JSON)),
+                        out,
+                        (options, recoveries, output) -> new History(recoveries.api(), output).run(options)),
+                new Command(
                         "find-hanging",
                         "Lists the transactions that do not end, on all brokers",
                         List.of(flag("Print JSON", JSON)),

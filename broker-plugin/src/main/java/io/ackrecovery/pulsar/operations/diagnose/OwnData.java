@@ -41,6 +41,11 @@ final class OwnData {
                     false,
                     "A coordinator can list an ended transaction as in doubt again after its next load."),
             new Row(ROOT + "/long-transactions", ANY, false, "Meanwhile hanging transactions can be reported late."),
+            new Row(
+                    ROOT + "/history",
+                    ANY,
+                    false,
+                    "Meanwhile the history can lack skips, repairs and ended transactions."),
             new Row(ROOT + "/cluster", ANY, false, JOINING),
             new Row(ROOT + "/nodes", ANY, false, JOINING),
             new Row(

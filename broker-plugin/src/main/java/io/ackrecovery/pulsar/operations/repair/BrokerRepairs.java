@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.operations.repair;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.ackrecovery.admin.brokers.Brokers;
+import io.ackrecovery.admin.history.HistoryRecord;
 import io.ackrecovery.admin.internal.Repairs;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.admin.recoveries.Request;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.TransactionMetadataStoreService;
@@ -42,6 +44,7 @@ public final class BrokerRepairs implements Repairs, AutoCloseable {
     private final Recoveries recoveries;
     private final UnfinishedRecoveries unfinished;
     private final LongFunction<CompletionStage<Void>> coordinatorLoader;
+    private final Consumer<HistoryRecord> history;
     private final InstantSource clock;
     private volatile Optional<Job> latest = Optional.empty();
 
@@ -50,11 +53,13 @@ public final class BrokerRepairs implements Repairs, AutoCloseable {
             Recoveries recoveries,
             UnfinishedRecoveries unfinished,
             LongFunction<CompletionStage<Void>> coordinatorLoader,
+            Consumer<HistoryRecord> history,
             InstantSource clock) {
         this.broker = broker;
         this.recoveries = recoveries;
         this.unfinished = unfinished;
         this.coordinatorLoader = coordinatorLoader;
+        this.history = history;
         this.clock = clock;
     }
 
@@ -80,7 +85,9 @@ public final class BrokerRepairs implements Repairs, AutoCloseable {
     private Job begin(RepairRequest asked, AllBrokers brokers) {
         String id = String.valueOf(clock.millis());
         Work work = new Work(Ticker.system());
-        Repair repair = new Repair(broker, asked, brokers, coordinatorLoader, work);
+        RepairRecord record =
+                new RepairRecord(history, clock.instant(), broker.getBrokerId(), brokers.operator(), asked);
+        Repair repair = new Repair(broker, asked, brokers, coordinatorLoader, work, record);
         return new Job(
                 id,
                 asked,

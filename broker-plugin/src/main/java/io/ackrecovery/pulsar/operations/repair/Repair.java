@@ -44,6 +44,7 @@ final class Repair {
     private final AllBrokers brokers;
     private final LongFunction<CompletionStage<Void>> coordinatorLoader;
     private final Work work;
+    private final RepairRecord record;
     private final List<String> problems = new ArrayList<>();
     private List<FoundLog> scope = List.of();
     private Plan plan = new Plan(List.of());
@@ -71,12 +72,14 @@ final class Repair {
             RepairRequest request,
             AllBrokers brokers,
             LongFunction<CompletionStage<Void>> coordinatorLoader,
-            Work work) {
+            Work work,
+            RepairRecord record) {
         this.broker = broker;
         this.request = request;
         this.brokers = brokers;
         this.coordinatorLoader = coordinatorLoader;
         this.work = work;
+        this.record = record;
         journal = new RepairJournal(brokers.operator());
     }
 
@@ -87,6 +90,7 @@ final class Repair {
                 state = State.PREVIEWED;
             } else if (problems.isEmpty()) {
                 state = State.INCOMPLETE;
+                record.begun(RepairReport.byTopic(plan));
                 RepairSteps steps =
                         new RepairSteps(survey, brokers, broker.getAdminClient(), coordinatorLoader, journal);
                 problems.addAll(steps.run(plan, scope));
@@ -101,12 +105,19 @@ final class Repair {
         }
         brokers.operator()
                 .did(request.bookies(), TermNames.of(state) + (problems.isEmpty() ? "" : ": " + problems.get(0)));
+        if (hasBegun()) {
+            record.ended(TermNames.of(state), RepairReport.byTopic(new Plan(journal.losses())));
+        }
         return report(id);
+    }
+
+    private boolean hasBegun() {
+        return state == State.INCOMPLETE || state == State.REPAIRED;
     }
 
     /** A preview or refusal reports the planned losses and steps. Once the repair has begun, it reports the actual ones. */
     private RepairReport report(String id) {
-        boolean hasBegun = state == State.INCOMPLETE || state == State.REPAIRED;
+        boolean hasBegun = hasBegun();
         Plan lost = hasBegun ? new Plan(journal.losses()) : plan;
         List<String> consequences = new ArrayList<>(lost.consequences(CleanUps.of(broker)));
         named.filter(bookies -> !bookies.running().isEmpty())

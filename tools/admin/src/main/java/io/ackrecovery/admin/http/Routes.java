@@ -99,9 +99,10 @@ final class Routes {
         routes.add(read("api/v1/recoveries/{id}", only(recoveries, Type.find)).forTenants(TenantReads::recovery));
         routes.add(read("api/v1/recoveries/{id}/preview", only(recoveries, Type.preview))
                 .forTenants(TenantReads::preview));
-        routes.add(read(
-                "api/v1/history",
-                scoped(all, GatheredRequests::history, request -> done(recoveries.history(request)))));
+        HistoryRequests history = new HistoryRequests(operations, hanging, new PreviewedOrigins());
+        Endpoint inMemory = scoped(all, GatheredRequests::history, request -> done(recoveries.history(request)));
+        routes.add(read("api/v1/history", (request, none) -> history.answer(request, inMemory))
+                .forTenants(TenantHistory::answer));
         routes.add(read(
                 "api/v1/cluster",
                 scoped(
@@ -123,11 +124,11 @@ final class Routes {
         routes.add(read(LOOK, (request, none) -> hanging.look(request)));
         routes.add(read("api/v1/ruling", (request, none) -> hanging.rule(request)));
         routes.add(read("api/v1/brokers", (request, none) -> hanging.brokers(request)));
-        routes.add(command(TRANSACTIONS + "{id}/preview", hanging::preview));
+        routes.add(command(TRANSACTIONS + "{id}/preview", history::preview));
         routes.add(command(TRANSACTIONS + "{id}/search", hanging::search));
         routes.add(command(TRANSACTIONS + "{id}/load-coordinator", hanging::loadCoordinator));
-        routes.add(command(TRANSACTIONS + "{id}/commit", (request, id) -> hanging.end(request, id, true)));
-        routes.add(command(TRANSACTIONS + "{id}/abort", (request, id) -> hanging.end(request, id, false)));
+        routes.add(command(TRANSACTIONS + "{id}/commit", (request, id) -> history.end(request, id, true)));
+        routes.add(command(TRANSACTIONS + "{id}/abort", (request, id) -> history.end(request, id, false)));
         DiagnosisRequests diagnosis = new DiagnosisRequests(diagnoses, brokers);
         routes.add(
                 read(DIAGNOSIS, (request, none) -> diagnosis.diagnose(request)).forTenants(TenantReads::diagnosis));

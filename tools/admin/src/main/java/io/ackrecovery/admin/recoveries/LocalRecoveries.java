@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Queries and commands for this node's recoveries, from HTTP requests and from other nodes. Callers have checked access. */
@@ -81,7 +82,7 @@ public final class LocalRecoveries {
     /** Returns the instance {@link #NOT_FOUND} if the recovery is not on this node. The stage may fail, for example with a {@link Refusal}. */
     CompletionStage<Answer> answer(RecoveryRequest request) {
         Instant sent = operations.history().time();
-        return carryOut(request).thenApply(answer -> {
+        return carryOut(request, sent).thenApply(answer -> {
             if (request.type().isCommand() && answer.isAccepted()) {
                 String detail = answer.note().isEmpty() ? null : answer.note();
                 operations.history().command(sent, request.id(), request.type().name(), request.from(), detail);
@@ -90,7 +91,7 @@ public final class LocalRecoveries {
         });
     }
 
-    private CompletionStage<Answer> carryOut(RecoveryRequest request) {
+    private CompletionStage<Answer> carryOut(RecoveryRequest request, Instant sent) {
         String id = request.id();
         return switch (request.type()) {
             case page -> throw new IllegalArgumentException("a page is not a request for one recovery");
@@ -101,16 +102,21 @@ public final class LocalRecoveries {
                                 .thenApply(inDoubt -> Answer.ok(RecoveryView.detailed(status, inDoubt, operations))));
             case preview -> onRecovery(id, this::preview);
             case retry -> onRecovery(id, status -> reply(recoveries.retry(id)));
-            case skip -> onRecovery(id, status -> skip(status, request));
+            case skip -> onRecovery(id, status -> skip(status, request, sent));
             case close -> onRecovery(id, status -> reply(recoveries.close(id)));
-            case commit -> onRecovery(id, status -> end(id, request.subject(), true));
-            case abort -> onRecovery(id, status -> end(id, request.subject(), false));
+            case commit -> onRecovery(id, status -> end(request, sent, true));
+            case abort -> onRecovery(id, status -> end(request, sent, false));
         };
     }
 
-    private CompletionStage<Answer> end(String id, String transaction, boolean commit) {
-        return previews.end(id, transaction, commit)
-                .thenApply(ended -> Answer.accepted().withNote(transaction))
+    private CompletionStage<Answer> end(RecoveryRequest request, Instant sent, boolean commit) {
+        String transaction = request.subject();
+        Consumer<String> store = new CommandRecords(operations, sent, request).ofEnd(transaction);
+        return previews.end(request.id(), transaction, commit)
+                .thenApply(ended -> {
+                    store.accept(transaction);
+                    return Answer.accepted().withNote(transaction);
+                })
                 .exceptionally(failure -> {
                     if (Causes.unwrap(failure) instanceof IllegalStateException reason) {
                         throw new Refusal(409, reason.getMessage());
@@ -137,17 +143,17 @@ public final class LocalRecoveries {
         throw new CompletionException(failure);
     }
 
-    private CompletionStage<Answer> skip(RecoveryStatus status, RecoveryRequest request) {
+    private CompletionStage<Answer> skip(RecoveryStatus status, RecoveryRequest request, Instant sent) {
         refuseUnlessSkippable(status);
         if (!PreviewView.name(status).equals(request.subject())) {
             throw new Refusal(
                     409, "the preview is outdated; request a new one for the last failure: " + status.lastCause());
         }
-        return skipAndLog(status, request.from());
+        return skipAndLog(status, request.from(), new CommandRecords(operations, sent, request));
     }
 
     /** Requests the preview before the skip, which discards it, and logs it when it is complete. */
-    private CompletionStage<Answer> skipAndLog(RecoveryStatus status, String from) {
+    private CompletionStage<Answer> skipAndLog(RecoveryStatus status, String from, CommandRecords records) {
         String id = status.id();
         Optional<GapTimes> times = previews.times(id);
         String skipped = previews.gap(id)
@@ -155,11 +161,13 @@ public final class LocalRecoveries {
                         + times.map(found -> ", " + found.text()).orElse(""))
                 .orElse("");
         CompletionStage<Optional<LossPreview>> loss = previews.of(id);
+        Consumer<String> store = records.ofSkip(loss);
         return reply(recoveries.skip(id, status.lastCause())).thenApply(answer -> {
             if (!answer.isAccepted()) {
                 return answer;
             }
             previews.onSkipped(id);
+            store.accept(skipped);
             loss.whenComplete((found, failure) ->
                     CommandAudit.skipped(id, from, failure == null ? found.orElse(null) : null, failure));
             return Answer.accepted(null, times.map(TimesView::of).orElse(null)).withNote(skipped);

@@ -78,7 +78,7 @@ public record RecoveryQuery(
     }
 
     /** Completes short names as Pulsar does. */
-    private static String topic(String value) {
+    public static String topic(String value) {
         if (value.isEmpty() || value.contains("://")) {
             return value;
         }
@@ -126,12 +126,12 @@ public record RecoveryQuery(
         return (phase == null || recovery.phase().equals(TermNames.of(phase)))
                 && (namespace.isEmpty() || recovery.id().startsWith(namespace + "/"))
                 && (subscription.isEmpty() || subscription.equals(recovery.subscription()))
-                && (topic.isEmpty() || isTopicOf(recovery))
+                && (topic.isEmpty() || covers(topic, recovery.topic()))
                 && (text.isEmpty() || searched(recovery).contains(text));
     }
 
-    private boolean isTopicOf(RecoveryView recovery) {
-        String found = recovery.topic();
+    /** Whether {@code found} is this topic or one of its partitions. */
+    public static boolean covers(String topic, String found) {
         return found != null
                 && (found.equals(topic)
                         || PARTITION.matcher(found).replaceFirst("").equals(topic));

@@ -6,9 +6,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.admin.Description;
 import io.ackrecovery.admin.SubscriptionNames;
 import io.ackrecovery.admin.TermNames;
+import io.ackrecovery.admin.history.Account;
+import io.ackrecovery.admin.history.HistoryRecord;
 import io.ackrecovery.supervisor.status.Progress;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import io.ackrecovery.supervisor.status.RecoveryStatus;
+import java.lang.reflect.RecordComponent;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -25,13 +28,17 @@ class ViewsTest {
                         "Retried", RecoveryRequests.RetriedView.class,
                         "Refused", RecoveryRequests.RefusedView.class,
                         "Gap", RecoveryView.GapView.class,
-                        "HistoryEvent", HistoryView.EventView.class,
+                        "HistoryEvent", HistoryRecord.class,
                         "Preview", PreviewView.class,
                         "Affected", PreviewView.AffectedView.class,
                         "Summary", SummaryView.class,
                         "Cluster", ClusterRequests.ClusterView.class,
                         "Node", ClusterRequests.NodeView.class)
                 .forEach(Description::assertHasFieldsOf);
+        assertThat(HistoryView.EventView.class.getRecordComponents())
+                .extracting(RecordComponent::getName)
+                .isSubsetOf(Description.fields("HistoryEvent"));
+        Description.assertHasFieldsOf("HistoryAccount", Account.class);
         assertThat(Description.fields("Page"))
                 .containsAll(Description.fields("Summary"))
                 .contains("recoveries", "next", "unresponsive");

@@ -11,6 +11,7 @@ const EVENTS = {
   partial: "recovered partially",
   retry: "retried",
   skip: "lost data skipped",
+  repair: "repair after lost disks",
   close: "closed",
   commit: "transaction committed",
   abort: "transaction aborted",
@@ -22,8 +23,14 @@ const TIME = new Intl.DateTimeFormat("sv", {dateStyle: "short", timeStyle: "medi
 
 /** @param id the recovery; its log name is omitted from the text */
 export function historyItem({at, event, by, detail}, id, name = "") {
-  const reason = detail ? `, ${shortCause({id, lastCause: detail})}` : "";
+  const reason = detail ? `, ${id ? shortCause({id, lastCause: detail}) : detail}` : "";
   return item(`${TIME.format(new Date(at))} ${name}${EVENTS[event] ?? event}${by ? ` by ${by}` : ""}${reason}`);
+}
+
+/** A repair and the end of a hanging transaction belong to no recovery. */
+function subject(event) {
+  const words = [event.id && fullName(event), event.node && `on ${event.node}`].filter(Boolean);
+  return `${words.join(" ")}: `;
 }
 
 export function offerHistory({access, address}) {
@@ -39,7 +46,8 @@ export function offerHistory({access, address}) {
     byId("history-title").textContent = body.missing ? "History of all brokers" : "History of this node";
     const events = ok ? body.events : [];
     byId("history-message").textContent = !ok ? body.error
-      : missingText(addMissing(body)) || (events.length === 0 ? "No recovery has stopped, and there were no commands." : "");
-    byId("history-events").replaceChildren(...events.map((event) => historyItem(event, event.id, `${fullName(event)}${event.node ? ` on ${event.node}` : ""}: `)));
+      : [missingText(addMissing(body)), ...(body.problems ?? [])].filter(Boolean).join(" ")
+        || (events.length === 0 ? "No recovery has stopped, and there were no commands." : "");
+    byId("history-events").replaceChildren(...events.map((event) => historyItem(event, event.id, subject(event))));
   });
 }

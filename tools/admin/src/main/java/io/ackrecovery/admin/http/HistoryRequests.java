@@ -1,0 +1,166 @@
+package io.ackrecovery.admin.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ackrecovery.admin.AdminContext;
+import io.ackrecovery.admin.brokers.GatheredRequests;
+import io.ackrecovery.admin.hanging.EndAccounts;
+import io.ackrecovery.admin.hanging.EndPreview;
+import io.ackrecovery.admin.hanging.HangingRequests;
+import io.ackrecovery.admin.history.Account;
+import io.ackrecovery.admin.history.EndRecords;
+import io.ackrecovery.admin.history.HistoryRecord;
+import io.ackrecovery.admin.history.StoredHistory;
+import io.ackrecovery.admin.history.StoredHistory.Found;
+import io.ackrecovery.admin.recoveries.Addressed;
+import io.ackrecovery.admin.recoveries.Answer;
+import io.ackrecovery.admin.recoveries.Json;
+import io.ackrecovery.admin.recoveries.RecoveryQuery;
+import io.ackrecovery.admin.recoveries.RecoveryRequests;
+import io.ackrecovery.admin.recoveries.Refusal;
+import io.ackrecovery.admin.recoveries.Request;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Adds the {@link StoredHistory} to the events in memory, and stores the ends of hanging transactions. */
+record HistoryRequests(AdminContext node, HangingRequests hanging, PreviewedOrigins previewed) {
+
+    static final String EVENTS = "events";
+    static final String PROBLEMS = "problems";
+    static final String LIMIT = "limit";
+
+    private static final String STORED = "stored";
+    private static final String TOPIC = "topic";
+    private static final String NAMESPACE = "namespace";
+
+    /** @param inMemory the endpoint for the events of this node or of all brokers */
+    CompletionStage<Answer> answer(Request request, Route.Endpoint inMemory) {
+        Optional<StoredHistory> stored = node.history().stored();
+        if (Stream.of(STORED, TOPIC, NAMESPACE).anyMatch(request.parameters()::containsKey)) {
+            return onlyStored(request, stored.orElseThrow(() -> new Refusal(400, "only a broker stores its history")));
+        }
+        CompletionStage<Answer> events = inMemory.answer(request, "");
+        // With scope=brokers, each broker would otherwise read and send the same records.
+        if (stored.isEmpty() || request.caller() instanceof Addressed) {
+            return events;
+        }
+        return events.thenCombine(
+                stored.get().read(),
+                (answer, found) -> answer.status() == 200
+                        ? merged((ObjectNode) Json.tree(answer.body()), found, any -> true, request)
+                        : answer);
+    }
+
+    private static CompletionStage<Answer> onlyStored(Request request, StoredHistory stored) {
+        request.allowParameters(List.of(STORED, TOPIC, NAMESPACE, LIMIT));
+        if (request.parameters().containsKey(STORED)
+                && !request.parameter(STORED).equals("true")) {
+            throw new Refusal(400, "stored must be true");
+        }
+        RecoveryRequests.historyLimit(request);
+        Predicate<String> isWanted = topics(request);
+        Predicate<HistoryRecord> matches = record -> isWanted.test(record.topic() == null ? "" : record.topic())
+                || record.account().parts().stream().anyMatch(part -> isWanted.test(part.topic()));
+        return stored.read().thenApply(found -> merged(JsonNodeFactory.instance.objectNode(), found, matches, request));
+    }
+
+    /** Tests the full name of a topic. A partitioned topic stands for its partitions. */
+    static Predicate<String> topics(Request request) {
+        String topic = RecoveryQuery.topic(request.parameter(TOPIC));
+        String namespace = request.parameter(NAMESPACE);
+        if (!namespace.matches("([^/]+/[^/]+)?")) {
+            throw new Refusal(400, "namespace must be TENANT/NAMESPACE");
+        }
+        return name -> (topic.isEmpty() || RecoveryQuery.covers(topic, name))
+                && (namespace.isEmpty() || name.startsWith("persistent://" + namespace + "/"));
+    }
+
+    /** A stored record replaces the event of the same command. */
+    private static Answer merged(ObjectNode body, Found found, Predicate<HistoryRecord> matches, Request request) {
+        int limit = RecoveryRequests.historyLimit(request);
+        List<JsonNode> events = EndRecords.joined(found.records()).stream()
+                .filter(matches)
+                .sorted(Comparator.comparing(HistoryRecord::time).reversed())
+                .limit(limit)
+                .map(Json::tree)
+                .collect(Collectors.toCollection(ArrayList::new));
+        Set<List<JsonNode>> stored =
+                events.stream().map(HistoryRequests::command).collect(Collectors.toSet());
+        body.path(EVENTS).forEach(event -> {
+            if (!stored.contains(command(event))) {
+                events.add(event);
+            }
+        });
+        body.putArray(EVENTS)
+                .addAll(events.stream()
+                        .sorted(Comparator.comparing((JsonNode event) ->
+                                        Instant.parse(event.path("at").asText()))
+                                .reversed())
+                        // The limit is that of each broker.
+                        .limit(GatheredRequests.isRequested(request) ? Integer.MAX_VALUE : limit)
+                        .toList());
+        body.set(PROBLEMS, Json.tree(found.problems()));
+        return Answer.ok(body);
+    }
+
+    private static List<JsonNode> command(JsonNode event) {
+        return List.of(event.path("at"), event.path("id"), event.path("event"));
+    }
+
+    CompletionStage<Answer> preview(Request request, String transaction) {
+        return whenShown(
+                hanging.preview(request, transaction),
+                shown -> Optional.ofNullable(EndAccounts.of(shown).origin())
+                        .ifPresent(origin -> previewed.add(
+                                shown.transaction(), origin, node.history().time())));
+    }
+
+    /** Ends a hanging transaction in this broker, and stores that. */
+    CompletionStage<Answer> end(Request request, String transaction, boolean commit) {
+        Instant sent = node.history().time();
+        return whenShown(hanging.end(request, transaction, commit), ended -> {
+            Optional<Account.Origin> origin = previewed.take(ended.transaction(), sent);
+            if (origin.isPresent() || EndAccounts.hasPart(ended)) {
+                Account account = account(request, ended, commit);
+                HistoryRecord record = HistoryRecord.of(
+                                sent,
+                                commit ? "commit" : "abort",
+                                node.name(),
+                                request.caller().name(),
+                                ended.transaction(),
+                                ended.transaction())
+                        .with(origin.map(account::with).orElse(account));
+                node.history().stored().ifPresent(stored -> stored.put(record));
+            }
+        });
+    }
+
+    private Account account(Request request, EndPreview ended, boolean commit) {
+        return commit && !Json.object(request.body()).path("messagesOnly").asBoolean()
+                ? EndAccounts.ofCommit(
+                        ended, hanging.transactions().orElseThrow().rule(ended.facts()))
+                : EndAccounts.of(ended);
+    }
+
+    /** Returns the same answer, also if {@code then} throws. */
+    private static CompletionStage<Answer> whenShown(CompletionStage<Answer> answer, Consumer<EndPreview> then) {
+        return answer.thenAccept(given -> {
+                    if (given.status() == 200) {
+                        Json.read(Json.tree(given.body()), EndPreview.class).ifPresent(then);
+                    }
+                })
+                .handle((done, failure) -> answer)
+                .thenCompose(Function.identity());
+    }
+}
