@@ -20,7 +20,6 @@ class MetadataRequestsTest {
 
     private static final Request READ = new Request(Kind.READ, "/ack-recovery/used-ledgers/1");
     private static final Request WRITE = new Request(Kind.WRITE, READ.path());
-    private static final Exception DOWN = new MetadataStoreException("down");
 
     private Duration now = Duration.ZERO;
     private final MetadataRequests requests = new MetadataRequests(new Ticker() {
@@ -47,11 +46,11 @@ class MetadataRequestsTest {
 
     @Test
     void aWriteThatKeepsFailingIsListedUntilItSucceeds() {
-        fail(WRITE, DOWN);
+        fail(WRITE, new MetadataStoreException("down"));
         assertThat(requests.stalled()).isEmpty();
         now = Duration.ofSeconds(1);
         assertThat(requests.watch(READ, completedFuture(1))).isCompleted();
-        fail(WRITE, DOWN);
+        fail(WRITE, new MetadataStoreException("down"));
 
         assertThat(requests.stalled())
                 .containsExactly(new Stalled(WRITE, 1_000, "MetadataStoreException: down", false));

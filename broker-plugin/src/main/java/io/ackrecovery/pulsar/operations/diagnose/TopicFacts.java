@@ -4,6 +4,7 @@ import io.ackrecovery.admin.hanging.FirstMessage;
 import io.ackrecovery.operations.advice.CursorAdvice;
 import io.ackrecovery.operations.advice.CursorAdvice.Role;
 import io.ackrecovery.operations.bookies.CopyFacts;
+import io.ackrecovery.pulsar.operations.diagnose.MissingLedgerFindings.Missing;
 import io.ackrecovery.store.record.TxnId;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +35,7 @@ record TopicFacts(
         boolean fenced,
         boolean untriedCompacted,
         @Nullable String stopsNew,
-        MissingLedgerFindings.@Nullable Missing missing) {
+        @Nullable Missing missing) {
 
     /** An answer without these lists is refused as one of another format. */
     TopicFacts {

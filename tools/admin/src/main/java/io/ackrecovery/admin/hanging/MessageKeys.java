@@ -39,9 +39,9 @@ public final class MessageKeys {
                 byTopic.keySet().stream().collect(Collectors.toMap(topic -> topic, topic -> mayConsume(caller, topic)));
         return CompletableFuture.allOf(rights.values().toArray(CompletableFuture<?>[]::new))
                 .thenApply(all -> {
-                    byTopic.forEach((topic, parents) -> {
-                        if (!rights.get(topic).getNow(false)) {
-                            parents.forEach(MessageKeys::withhold);
+                    rights.forEach((topic, right) -> {
+                        if (!right.getNow(false)) {
+                            byTopic.getOrDefault(topic, List.of()).forEach(MessageKeys::withhold);
                         }
                     });
                     return new Answer(answer.status(), body, answer.headers(), answer.note());
