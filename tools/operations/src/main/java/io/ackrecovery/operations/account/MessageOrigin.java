@@ -2,12 +2,11 @@ package io.ackrecovery.operations.account;
 
 import io.ackrecovery.operations.text.Escapes;
 import io.netty.buffer.ByteBuf;
-import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
+import org.apache.pulsar.common.api.proto.CompressionType;
 import org.apache.pulsar.common.api.proto.MessageMetadata;
 import org.apache.pulsar.common.api.proto.SingleMessageMetadata;
-import org.apache.pulsar.common.compression.CompressionCodecProvider;
 import org.apache.pulsar.common.protocol.Commands;
 import org.jspecify.annotations.Nullable;
 
@@ -23,14 +22,11 @@ public record MessageOrigin(
     /** In code points. */
     static final int MAX_TEXT = 100;
 
-    /** A larger batch is not decompressed for a key. */
-    private static final int MAX_BATCH_BYTES = 8 << 20;
-
     public enum KeyKind {
         TEXT,
         BASE64,
         NONE,
-        /** If there is a key, it is inside a batch that is encrypted, too large, or was not read. */
+        /** If there is a key, it is inside a batch that is compressed, encrypted, damaged, or was not read. */
         UNREADABLE
     }
 
@@ -55,24 +51,27 @@ public record MessageOrigin(
         }
     }
 
+    /**
+     * Decompresses nothing. Pulsar's codecs trust the size that the producer declares, and fill a pooled buffer, so the
+     * key could be stale memory of the broker.
+     */
     private MessageOrigin withKeyInBatch(MessageMetadata batch, ByteBuf payload) {
         MessageOrigin unreadable = new MessageOrigin(producer, sentAt, null, KeyKind.UNREADABLE);
         if (batch.getEncryptionKeysCount() > 0
-                || batch.getUncompressedSize() > MAX_BATCH_BYTES
-                || !payload.isReadable()) {
+                || batch.getCompression() != CompressionType.NONE
+                || !payload.isReadable(Integer.BYTES)) {
+            return unreadable;
+        }
+        int size = payload.readInt();
+        if (size <= 0 || size > payload.readableBytes()) {
             return unreadable;
         }
         try {
-            ByteBuf messages = CompressionCodecProvider.getCompressionCodec(batch.getCompression())
-                    .decode(payload, batch.getUncompressedSize());
-            try {
-                SingleMessageMetadata first = new SingleMessageMetadata();
-                first.parseFrom(messages, messages.readInt());
-                return first.hasPartitionKey() ? with(first.getPartitionKey(), first.isPartitionKeyB64Encoded()) : this;
-            } finally {
-                messages.release();
-            }
-        } catch (IOException | RuntimeException | LinkageError undecodable) {
+            SingleMessageMetadata first = new SingleMessageMetadata();
+            // The parser lets a field run past the size, up to the end of its buffer.
+            first.parseFrom(payload.readSlice(size), size);
+            return first.hasPartitionKey() ? with(first.getPartitionKey(), first.isPartitionKeyB64Encoded()) : this;
+        } catch (RuntimeException damaged) {
             return unreadable;
         }
     }

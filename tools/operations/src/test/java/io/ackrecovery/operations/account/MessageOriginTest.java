@@ -17,6 +17,7 @@ import org.apache.pulsar.common.compression.CompressionCodecProvider;
 import org.apache.pulsar.common.protocol.Commands;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class MessageOriginTest {
@@ -41,10 +42,30 @@ class MessageOriginTest {
         assertThat(origin.toString()).doesNotContain("billing", "order-17");
     }
 
+    @Test
+    void findsTheKeyInsideABatch() {
+        assertThat(origin(batch(CompressionType.NONE)).keyText()).isEqualTo("Its key is '/wA=' in Base64.");
+    }
+
     @ParameterizedTest
-    @EnumSource(CompressionType.class)
-    void findsTheKeyInsideABatch(CompressionType compression) {
-        assertThat(origin(batch(compression)).keyText()).isEqualTo("Its key is '/wA=' in Base64.");
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    void aCompressedBatchShowsOnlyItsOuterKey(CompressionType compression) {
+        assertThat(origin(batch(compression)).keyKind()).isEqualTo(KeyKind.UNREADABLE);
+
+        metadata.setPartitionKey("order-17");
+        assertThat(origin(batch(compression)).key()).isEqualTo("order-17");
+    }
+
+    /** The metadata has 7 bytes: a payload size, and the key "abc". */
+    @ParameterizedTest
+    @CsvSource({"7, TEXT", "4, UNREADABLE", "8, UNREADABLE", "0, UNREADABLE", "-1, UNREADABLE", "2147483647, UNREADABLE"
+    })
+    void readsNoKeyBeyondTheMetadataOfTheFirstMessage(int declaredSize, KeyKind expected) {
+        metadata.setNumMessagesInBatch(1);
+        ByteBuf messages =
+                Unpooled.buffer().writeInt(declaredSize).writeBytes(new byte[] {0x18, 0, 0x12, 3, 'a', 'b', 'c'});
+
+        assertThat(origin(entry(messages)).keyKind()).isEqualTo(expected);
     }
 
     @Test
