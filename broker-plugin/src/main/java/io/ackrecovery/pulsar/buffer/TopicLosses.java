@@ -160,15 +160,13 @@ final class TopicLosses {
                 return missing;
             }
 
-            /** A skip that is stored already, perhaps by an earlier release, keeps the meaning that it had. */
             @Override
             public CompletionStage<Void> approve(ApprovedGaps skips) {
-                Optional<LogException> decided = failures.get()
-                        .filter(failure -> skips.covers(ApprovedGaps.of(failure))
-                                && !approved().covers(ApprovedGaps.of(failure)));
-                // First, because after a crash the approval alone would look like such a skip.
+                // First, because after a crash the approval alone would look like the skip of an earlier release.
                 return Stages.classified(
-                        Stages.call(() -> decided.map(TopicLosses.this::giveUp).orElseGet(() -> completedFuture(null)))
+                        Stages.call(() -> failures.get()
+                                        .map(failure -> giveUp(failure, skips, approved()))
+                                        .orElseGet(() -> completedFuture(null)))
                                 .thenCompose(given -> super.approve(skips))
                                 .thenRun(TopicLosses.this::leadReadersOn),
                         FailureContext.of(name(), "store its skip"));
@@ -188,8 +186,8 @@ final class TopicLosses {
     }
 
     /** Stores those entries of a skipped gap that are proven lost. */
-    private CompletableFuture<Void> giveUp(LogException skipped) {
-        BitSet gone = Topics.effectOfSkip(topic, skipped).gone(skipped);
+    private CompletableFuture<Void> giveUp(LogException skipped, ApprovedGaps skips, ApprovedGaps earlier) {
+        BitSet gone = Topics.effectOfSkip(topic, skipped).givenUp(skipped, skips, earlier);
         long ledger = skipped.gap().first().ledgerId();
         return gone.isEmpty()
                 ? completedFuture(null)

@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.logs;
 
+import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.EntryLost;
 import io.ackrecovery.log.EntrySet;
 import io.ackrecovery.log.LedgerLost;
@@ -75,7 +76,25 @@ public enum SkipEffect {
         return entries;
     }
 
-    private boolean isProven() {
+    /**
+     * Those entries of {@link #gone(LogException)} that a new skip gives up. The replay has measured the gap again since
+     * the preview, and may have found more than the operator has approved.
+     *
+     * @param stored the earlier skips, perhaps of an earlier release, which keep the meaning that they had
+     */
+    public BitSet givenUp(LogException failure, ApprovedGaps skips, ApprovedGaps stored) {
+        if (!failure.scattered().isEmpty()) {
+            EntrySet lost = EntrySet.copyOf(failure.scattered());
+            BitSet entries = gone(failure);
+            entries.and(lost.coveredBy(skips).ids());
+            entries.andNot(lost.coveredBy(stored).ids());
+            return entries;
+        }
+        ApprovedGaps gap = ApprovedGaps.of(failure);
+        return skips.covers(gap) && !stored.covers(gap) ? gone(failure) : new BitSet();
+    }
+
+    boolean isProven() {
         return this == LEDGER_DELETED || this == NO_COPY;
     }
 

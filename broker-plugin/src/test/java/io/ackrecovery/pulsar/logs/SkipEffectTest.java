@@ -8,6 +8,7 @@ import static io.ackrecovery.pulsar.logs.SkipEffect.OFFLOADED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.DigestMismatch;
 import io.ackrecovery.log.EntryLost;
 import io.ackrecovery.log.LedgerLost;
@@ -88,6 +89,37 @@ class SkipEffectTest {
         assertThat(note.consumersGoOn()).isEqualTo(goOn);
         assertThat(note.text()).contains(text);
         assertThat(note.text().contains("does not move")).isEqualTo(!goOn);
+    }
+
+    /** The replay has found that the entries 2, 5 and 8 are lost. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            1 7:2,5,8 | 1         | {2, 5, 8}
+            1 7       | 1         | {2, 5, 8}
+            1 7:2,5   | 1         | {2, 5}
+            1 7:2     | 1         | {2}
+            1 7:2,3,5 | 1         | {2, 5}
+            1 7:2,5,8 | 1 7:2     | {5, 8}
+            1 7:2,5,8 | 1 7:2,5,8 | {}
+            1 7:2,5,8 | 1 7       | {}
+            1 6:2,5,8 | 1         | {}
+            """)
+    void aSkipGivesUpTheLostEntriesThatItAdds(String skips, String stored, String expected) {
+        LogException lost = new EntryLost("striped", ONE, NO_LEDGER).extendedTo(Set.of(entry(2), entry(5), entry(8)));
+
+        assertThat(NO_COPY.givenUp(lost, ApprovedGaps.parse(skips), ApprovedGaps.parse(stored)))
+                .hasToString(expected);
+    }
+
+    @ParameterizedTest
+    @MethodSource("failures")
+    void onlyANewSkipGivesUpAnything(LogException failure, SkipEffect effect, String gone) {
+        ApprovedGaps skip = ApprovedGaps.of(failure);
+
+        assertThat(effect.givenUp(failure, skip, ApprovedGaps.NONE)).hasToString(gone);
+        assertThat(effect.givenUp(failure, skip, skip)).hasToString("{}");
+        assertThat(effect.givenUp(failure, ApprovedGaps.NONE, ApprovedGaps.NONE))
+                .hasToString("{}");
     }
 
     private static LogPosition entry(long id) {
