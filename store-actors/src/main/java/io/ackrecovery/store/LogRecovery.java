@@ -16,6 +16,11 @@ public interface LogRecovery {
     /** Gaps that may be skipped without asking, in addition to those stored with the log. */
     ApprovedGaps approved();
 
+    /** Like {@link #approved()}, but these gaps are not skipped while they are only unavailable. */
+    default ApprovedGaps approvedIfLost() {
+        return ApprovedGaps.NONE;
+    }
+
     /** Decodes and applies the records. Called for each actor of the recovery. */
     RecordHandler<?> records(StoreSettings settings);
 
@@ -49,6 +54,7 @@ public interface LogRecovery {
                 id,
                 request.logName(),
                 request.approved(),
+                request.approvedIfLost(),
                 request.records(settings),
                 request instanceof OwnLogRecovery own ? own.withSkips(logs) : logs,
                 settings,

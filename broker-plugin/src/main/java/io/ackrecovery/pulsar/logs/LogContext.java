@@ -7,6 +7,8 @@ import io.ackrecovery.pulsar.logs.BrokerLog.Check;
 import io.ackrecovery.pulsar.logs.BrokerLog.Command;
 import io.ackrecovery.pulsar.logs.BrokerLog.TimerExpired;
 import io.ackrecovery.pulsar.logs.BrokerLog.TimerKey;
+import io.ackrecovery.store.LogRecovery;
+import io.ackrecovery.store.replay.RecordHandler;
 import io.ackrecovery.store.replay.StoreSettings;
 import io.ackrecovery.supervisor.RecoverySupervisor;
 import io.ackrecovery.supervisor.policy.Backoff;
@@ -49,6 +51,23 @@ public final class LogContext {
             Orphans orphans,
             WorkingLogs working) {}
 
+    private record AfterSkip(LogRecovery request, ApprovedGaps approvedIfLost) implements LogRecovery {
+        @Override
+        public String logName() {
+            return request.logName();
+        }
+
+        @Override
+        public ApprovedGaps approved() {
+            return request.approved();
+        }
+
+        @Override
+        public RecordHandler<?> records(StoreSettings settings) {
+            return request.records(settings);
+        }
+    }
+
     /** Each reload disconnects the consumers of the topic's other subscriptions too. */
     private static final int MAX_RELOADS_AFTER_EXCEPTIONS = 3;
 
@@ -57,6 +76,7 @@ public final class LogContext {
     private final ActorContext<Command> context;
     private final TimerScheduler<Command> timers;
     private ApprovedGaps approved = ApprovedGaps.NONE;
+    private ApprovedGaps approvedIfLost = ApprovedGaps.NONE;
     private boolean skipAllowed;
     private int reloads;
     private long lastReload;
@@ -149,9 +169,14 @@ public final class LogContext {
 
     void recover(LoadRequest load) {
         skipAllowed = load.isAutoSkipEnabled() || shared.skipLostData() && LogKind.of(log) == LogKind.PENDING_ACKS;
+        LogRecovery request = load.recovery(approved);
         shared.supervisor()
                 .tell(new RecoverySupervisor.Recover<>(
-                        log, load.recovery(approved), skipAllowed, isCoordinator(), shared.outcomes()));
+                        log,
+                        approvedIfLost.isEmpty() ? request : new AfterSkip(request, approvedIfLost),
+                        skipAllowed,
+                        isCoordinator(),
+                        shared.outcomes()));
     }
 
     /** Whether the last recovery was allowed to skip lost data. */
@@ -179,7 +204,13 @@ public final class LogContext {
         approved = approved.and(gaps);
     }
 
+    /** Like {@link #approve}, but a replay that finds these gaps unavailable waits for them. */
+    void approveIfLost(ApprovedGaps gaps) {
+        approvedIfLost = approvedIfLost.and(gaps);
+    }
+
     void clearApprovedGaps() {
+        approvedIfLost = ApprovedGaps.NONE;
         approved = ApprovedGaps.NONE;
     }
 
@@ -199,7 +230,7 @@ public final class LogContext {
 
     /** How long the actor of an unloaded log is kept: its backoff and approved gaps must survive until the topic is loaded again. */
     Duration idleTimeout() {
-        return reloads == 0 && approved.isEmpty()
+        return reloads == 0 && approved.isEmpty() && approvedIfLost.isEmpty()
                 ? Duration.ZERO
                 : shared.reloads().max().multipliedBy(2);
     }

@@ -4,6 +4,7 @@ import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.EntryLost;
 import io.ackrecovery.log.LedgerLost;
 import io.ackrecovery.log.LogException;
+import io.ackrecovery.log.LogKind;
 import io.ackrecovery.pulsar.logs.LoadRequest.OpenLog;
 import io.ackrecovery.supervisor.RecoverySupervisor.Accepted;
 import io.ackrecovery.supervisor.RecoverySupervisor.Rejected;
@@ -121,6 +122,9 @@ final class Stopped extends BrokerLog.WithRecovery {
             rejection = "lastCause does not match; the last failure is: " + text;
         } else if (gaps.isEmpty()) {
             rejection = "the last failure cannot be skipped: " + text;
+        } else if (isProvenLossOfTopic()) {
+            setup.approveIfLost(gaps);
+            reload();
         } else {
             setup.approve(gaps);
             reload();
@@ -129,6 +133,16 @@ final class Stopped extends BrokerLog.WithRecovery {
                 .complete(Optional.of(
                         rejection == null ? new Accepted(setup.log()) : new Rejected(setup.log(), rejection)));
         return this;
+    }
+
+    /**
+     * The preview has then said that consumers go on. The next load gives the entries up only if its own read proves
+     * the loss, so it must not skip them during an outage.
+     */
+    private boolean isProvenLossOfTopic() {
+        return LogKind.of(setup.log()) == LogKind.TRANSACTION_BUFFER
+                && Causes.unwrap(cause) instanceof LogException failure
+                && SkipEffect.of(failure, false).isProven();
     }
 
     @Override

@@ -123,6 +123,46 @@ class TopicSkipIT {
         assertGetsAllButTheLoss(topic, "after-its-return", SubscriptionType.Failover);
     }
 
+    /** The skip reloads the topic, and that load reads the gap again. */
+    @Test
+    void consumersGoOnAlthoughAnOutageFollowsTheSkip() throws Exception {
+        String topic = "persistent://public/default/outage";
+        long ledger = write(topic, 0);
+        try (BookieDisk disk = new BookieDisk(cluster.bookies().get(0))) {
+            disk.forget(ledger);
+            RecoveryResource recovery = stopped(topic);
+            assertThat(recovery.awaitPreview().get("notes").toString()).contains("consumers go on");
+            broker.tap().failReads(ledger, Integer.MAX_VALUE);
+            recovery.skip();
+
+            JsonNode status = recovery.await(each -> each.path("phase").asText().equals("recovered")
+                    || each.path("lastCause").asText().contains("stays unavailable"));
+            assertThat(status.get("gaps")).as("skipped without proof").isEmpty();
+            broker.tap().failReads(ledger, 0);
+
+            assertGetsAllButTheLoss(topic, "after", SubscriptionType.Shared);
+        }
+    }
+
+    @Test
+    void anOutageThatFollowsASkipCanBeSkippedToo() throws Exception {
+        String topic = "persistent://public/default/lasting-outage";
+        long ledger = write(topic, 0);
+        try (BookieDisk disk = new BookieDisk(cluster.bookies().get(0))) {
+            disk.forget(ledger);
+            RecoveryResource recovery = stopped(topic);
+            recovery.awaitPreview();
+            broker.tap().failReads(ledger, Integer.MAX_VALUE);
+            recovery.skip();
+            recovery.await(status -> status.path("lastCause").asText().contains("stays unavailable"));
+
+            recovery.skipAll();
+            assertOnlyUnread(topic, ledger);
+            broker.unload(topic);
+            assertOnlyUnread(topic, ledger);
+        }
+    }
+
     @Test
     void aCorruptEntryIsNotPassed() throws Exception {
         String topic = "persistent://public/default/corrupt";

@@ -30,12 +30,14 @@ public final class LogReplay {
      *
      * @param logName passed to {@code logs}; two replays must not use the same log at the same time
      * @param approved gaps that may be skipped without asking, in addition to those stored with the log
+     * @param approvedIfLost the same, unless they are only unavailable
      * @param records must not be shared with another replay
      */
     public static Behavior<RecoveryCommand> create(
             String id,
             String logName,
             ApprovedGaps approved,
+            ApprovedGaps approvedIfLost,
             RecordHandler<?> records,
             PendingAckLogs logs,
             StoreSettings settings,
@@ -43,7 +45,9 @@ public final class LogReplay {
         Behavior<Message> replay = Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             Setup setup = new Setup(id, logName, records, logs, settings, supervisor, context.getSelf(), timers);
             return AwaitingPermit.initial(
-                    setup, new Replay(new LogSlot(setup), new SuspectEntry(settings.suspectAfter()), approved));
+                    setup,
+                    new Replay(
+                            new LogSlot(setup), new SuspectEntry(settings.suspectAfter()), approved, approvedIfLost));
         }));
         return Behaviors.intercept(() -> Commands.INSTANCE, replay);
     }

@@ -25,6 +25,7 @@ final class Replay {
 
     private final LogSlot slot;
     private final SuspectEntry suspectEntry;
+    private final ApprovedGaps approvedIfLost;
 
     private Optional<LogPosition> startingPoint = Optional.empty();
     private Optional<PendingAckLog.Scope> scope = Optional.empty();
@@ -55,11 +56,15 @@ final class Replay {
     /** The scattered entries that were skipped, as far as the replay has not passed them. */
     private EntrySet omitted = EntrySet.EMPTY;
 
-    /** @param approved in addition to the approvals stored with the log */
-    Replay(LogSlot slot, SuspectEntry suspectEntry, ApprovedGaps approved) {
+    /**
+     * @param approved in addition to the approvals stored with the log
+     * @param approvedIfLost the same, but not for entries that are only unavailable
+     */
+    Replay(LogSlot slot, SuspectEntry suspectEntry, ApprovedGaps approved, ApprovedGaps approvedIfLost) {
         this.slot = slot;
         this.suspectEntry = suspectEntry;
         this.approved = approved;
+        this.approvedIfLost = approvedIfLost;
     }
 
     LogSlot slot() {
@@ -121,7 +126,13 @@ final class Replay {
 
     /** Whether that loss may be skipped without asking. */
     boolean isApproved() {
-        return canSkip() && skippable.kind() != SkippableLoss.Kind.TRIMMED && approved.covers(skippable.approval());
+        return canSkip()
+                && skippable.kind() != SkippableLoss.Kind.TRIMMED
+                && approvedForSkippable().covers(skippable.approval());
+    }
+
+    private ApprovedGaps approvedForSkippable() {
+        return skippable.mayReturn() ? approved : approved.and(approvedIfLost);
     }
 
     /** Everything that was skipped, to be stored with the log. */
@@ -330,8 +341,8 @@ final class Replay {
                 .map(SkippableLoss::gap)
                 .filter(LogGap::isSingleEntry)
                 .map(LogGap::first)
-                .filter(entry -> !approved.entries().contains(entry)
-                        || EntrySet.copyOf(approved.entries())
+                .filter(entry -> !approvedForSkippable().entries().contains(entry)
+                        || EntrySet.copyOf(approvedForSkippable().entries())
                                 .after(entry)
                                 .byLedger()
                                 .containsKey(entry.ledgerId()));
@@ -345,7 +356,7 @@ final class Replay {
         LogPosition first = skippable.gap().first();
         EntrySet entries = EntrySet.copyOf(unreadable);
         if (isApproved()) {
-            entries = entries.coveredBy(approved);
+            entries = entries.coveredBy(approvedForSkippable());
         }
         boolean isMore = entries.size() > 1 && entries.span().first().equals(first);
         skippable = isMore ? skippable.extendedTo(entries) : skippable;

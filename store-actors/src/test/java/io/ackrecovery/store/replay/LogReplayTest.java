@@ -102,6 +102,7 @@ class LogReplayTest {
             "id",
             LOG,
             ApprovedGaps.NONE,
+            ApprovedGaps.NONE,
             coordinator,
             logs,
             StoreSettings.create(ConfigFactory.parseString("ack-recovery.store.max-batch-entries = 2")

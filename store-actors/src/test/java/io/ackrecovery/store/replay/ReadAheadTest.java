@@ -28,7 +28,7 @@ class ReadAheadTest {
             ledger = logs.append("log", new byte[1]).ledgerId();
         }
         PendingAckLog log = logs.open("log", Set.of()).toCompletableFuture().getNow(null);
-        Replay replay = new Replay(null, new SuspectEntry(10), ApprovedGaps.NONE);
+        Replay replay = new Replay(null, new SuspectEntry(10), ApprovedGaps.NONE, ApprovedGaps.NONE);
         replay.opened(log);
         replay.continueFrom(at(2));
         reads = new ReadAhead<>(replay, StoreSettings.create(ConfigFactory.load()), ReadAheadTest::decoded);

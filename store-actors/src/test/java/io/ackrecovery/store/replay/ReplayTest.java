@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class ReplayTest {
 
-    private final Replay replay = new Replay(null, new SuspectEntry(10), ApprovedGaps.NONE);
+    private final Replay replay = new Replay(null, new SuspectEntry(10), ApprovedGaps.NONE, ApprovedGaps.NONE);
 
     @Test
     void startsAtTheBeginningOfTheLog() {
