@@ -43,7 +43,7 @@ final class SnapshotGaps {
 
     /**
      * The source of a shadow topic trims without regard to it, and so does a topic that has not yet recovered its
-     * cursors. In a compacted topic, a subscription can seek into ledgers that are trimmed.
+     * cursors. In a compacted topic, a subscription can seek into ledgers that are trimmed, and the compactor itself does.
      */
     private static List<LogPosition> cursorsThatStopTrims(PersistentTopic topic) {
         ManagedLedger ledgers = topic.getManagedLedger();
@@ -53,9 +53,10 @@ final class SnapshotGaps {
         List<ManagedCursor> durable = StreamSupport.stream(ledgers.getCursors().spliterator(), false)
                 .filter(ManagedCursor::isDurable)
                 .toList();
-        boolean isCompacted = durable.stream().anyMatch(TopicReaders::isCompactor);
+        if (durable.stream().anyMatch(TopicReaders::isCompactor)) {
+            return List.of();
+        }
         return durable.stream()
-                .filter(cursor -> !isCompacted || TopicReaders.isCompactor(cursor))
                 .map(cursor -> Positions.fromManagedLedger(cursor.getMarkDeletedPosition()))
                 .toList();
     }

@@ -12,8 +12,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.bookkeeper.mledger.AsyncCallbacks.ResetCursorCallback;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.ManagedLedger;
+import org.apache.bookkeeper.mledger.ManagedLedgerException;
 import org.apache.bookkeeper.mledger.PositionFactory;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl;
 import org.apache.pulsar.client.admin.Topics;
@@ -21,6 +23,7 @@ import org.apache.pulsar.client.api.MessageId;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.impl.MessageIdImpl;
 import org.apache.pulsar.common.naming.TopicName;
+import org.apache.pulsar.compaction.Compactor;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -125,6 +128,31 @@ class SnapshotGapsIT {
 
             assertThat(load(topic).get("gaps")).as(topic).isEmpty();
         }
+    }
+
+    /** The second phase of a compaction seeks to the first message of the compacted ledger, wherever that came from. */
+    @Test
+    void aCompactorThatHasRewoundIntoATrimmedLedgerIsNoGap() throws Exception {
+        String topic = "persistent://public/default/compacted";
+        topics().createSubscription(topic, Compactor.COMPACTION_SUBSCRIPTION, MessageId.earliest);
+        long ledger = write(topic, 5);
+        ManagedCursor compactor = broker.loaded(topic)
+                .getSubscription(Compactor.COMPACTION_SUBSCRIPTION)
+                .getCursor();
+        compactor.markDelete(PositionFactory.create(ledger, LAST_ENTRY));
+        cursor(topic).markDelete(PositionFactory.create(ledger, LAST_ENTRY));
+        Pause.until(() -> !trim(topic).contains(ledger));
+        compactor.asyncResetCursor(PositionFactory.create(ledger, 2), true, new ResetCursorCallback() {
+            @Override
+            public void resetComplete(Object context) {}
+
+            @Override
+            public void resetFailed(ManagedLedgerException failure, Object context) {}
+        });
+        Pause.until(() -> compactor.getMarkDeletedPosition().equals(PositionFactory.create(ledger, 1)));
+        broker.unload(topic);
+
+        assertThat(load(topic).get("gaps")).isEmpty();
     }
 
     @Test
