@@ -73,7 +73,8 @@ public final class MissingLedgers {
      * needs no earlier ledger: Pulsar trims a ledger only after each durable cursor has stored a position at its end.
      *
      * <p>A cursor before the first entry of a ledger proves nothing. A seek to the earliest message of an idle topic
-     * stores that position in a ledger that is already trimmed.
+     * stores that position in a ledger that is already trimmed. A seek to a message of a consumed ledger can also race
+     * with the trim of that ledger. Stored positions cannot tell that from a loss, so these ledgers only may be lost.
      *
      * @param entries positions that the snapshot shows
      * @param cursors the mark-delete positions of the cursors that keep ledgers from being trimmed

@@ -53,6 +53,7 @@ final class MissingLedgerFindings {
 
     private static Draft explained(Draft draft) {
         return draft.detail("Such a ledger had entries, and no longer exists. Consumers go on without it.")
+                .detail("It may be lost, or Pulsar may have trimmed it while a subscription was seeking into it.")
                 .ends("at the first load after a new snapshot, unless the topic is terminated", null)
                 .step(TopicAdvice.forMissingLedger());
     }

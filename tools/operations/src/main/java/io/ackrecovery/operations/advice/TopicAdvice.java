@@ -48,9 +48,8 @@ public record TopicAdvice(String topic, boolean hasPartitions) {
     }
 
     public static Step forMissingLedger() {
-        return Step.of(
-                "Tell the owners of the application. The ledger's messages are lost, and a transaction whose commit"
-                        + " was in it can become aborted in this topic. No command brings them back.");
+        return Step.of("Tell the owners of the application. The ledger's messages may be lost, and a transaction whose"
+                + " commit was in it can become aborted in this topic. No command brings them back.");
     }
 
     public static Step forSharedLog() {
