@@ -1,5 +1,7 @@
 package io.ackrecovery.operations.advice;
 
+import static io.ackrecovery.operations.hanging.Fact.ACKS_OPEN;
+import static io.ackrecovery.operations.hanging.Fact.ENTRIES_LOST;
 import static io.ackrecovery.operations.hanging.Fact.IN_DOUBT;
 import static io.ackrecovery.operations.hanging.Fact.KEPT_OPEN;
 import static io.ackrecovery.operations.hanging.Fact.MESSAGES_LATE;
@@ -99,6 +101,11 @@ public enum Caution {
             "from now on",
             "New transaction ids are at least 2^32 higher, and would hold back topics there."),
 
+    CHECK_RESULTS(
+            onEnd(end -> end.facts().has(ENTRIES_LOST) && end.mayAcknowledge()),
+            "Look for lost results in the application first",
+            "A commit can acknowledge their inputs."),
+
     TWO_TRANSACTIONS(
             onEnd(end -> end.ruling().idMayBeReused()),
             "Find out whether a client has come from another Pulsar cluster, by a migration or failover",
@@ -178,6 +185,13 @@ public enum Caution {
             return hasKeptIds && (!facts.isScalable() || cleanUp == CleanUp.KEEPS)
                     ? Optional.of(cleanUp)
                     : Optional.empty();
+        }
+
+        /** Until all logs are searched, the command can find acknowledgements that the facts lack. */
+        boolean mayAcknowledge() {
+            return decision == COMMIT
+                    && ruling.reasonToRelease().isEmpty()
+                    && (facts.has(ACKS_OPEN) || !facts.has(SEARCHED_ALL));
         }
 
         /** A broker that doubts the counter reports such an id as forgotten too. */
