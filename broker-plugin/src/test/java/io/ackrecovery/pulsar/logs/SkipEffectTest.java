@@ -33,29 +33,28 @@ class SkipEffectTest {
     private static final LogGap ONE = new LogGap(entry(2), entry(3), 1);
     private static final LogGap UNCOUNTED = new LogGap(entry(2), new LogPosition(8, 0), LogGap.UNKNOWN);
 
-    private static final Exception NO_METADATA = new BKException.BKNoSuchLedgerExistsOnMetadataServerException();
-    private static final Exception NO_LEDGER = new BKException.BKNoSuchLedgerExistsException();
-    private static final Exception NO_ENTRY = new BKException.BKNoSuchEntryException();
-    private static final Exception READ_ERROR = new BKException.BKReadException();
-
     static Stream<Arguments> failures() {
+        Exception noMetadata = new BKException.BKNoSuchLedgerExistsOnMetadataServerException();
+        Exception noLedger = new BKException.BKNoSuchLedgerExistsException();
+        Exception noEntry = new BKException.BKNoSuchEntryException();
+        Exception readError = new BKException.BKReadException();
         return Stream.of(
-                arguments(new LedgerLost("deleted", REST, NO_METADATA), LEDGER_DELETED, "{0, 1, 2, 3, 4}"),
-                arguments(new LedgerLost("deleted, never closed", UNCOUNTED, NO_METADATA), LEDGER_DELETED, "{}"),
-                arguments(new LedgerLost("empty bookies", REST, NO_LEDGER), NO_COPY, "{2, 3, 4}"),
-                arguments(new LedgerLost("one fragment", FRAGMENT, NO_LEDGER), NO_COPY, "{2, 3}"),
-                arguments(new EntryLost("one entry", ONE, NO_ENTRY), NO_COPY, "{2}"),
+                arguments(new LedgerLost("deleted", REST, noMetadata), LEDGER_DELETED, "{0, 1, 2, 3, 4}"),
+                arguments(new LedgerLost("deleted, never closed", UNCOUNTED, noMetadata), LEDGER_DELETED, "{}"),
+                arguments(new LedgerLost("empty bookies", REST, noLedger), NO_COPY, "{2, 3, 4}"),
+                arguments(new LedgerLost("one fragment", FRAGMENT, noLedger), NO_COPY, "{2, 3}"),
+                arguments(new EntryLost("one entry", ONE, noEntry), NO_COPY, "{2}"),
                 arguments(
-                        new EntryLost("striped", ONE, NO_LEDGER).extendedTo(Set.of(entry(2), entry(5))),
+                        new EntryLost("striped", ONE, noLedger).extendedTo(Set.of(entry(2), entry(5))),
                         NO_COPY,
                         "{2, 5}"),
-                arguments(new EntryLost("keeps failing", ONE, new LogUnavailable("", READ_ERROR)), NOT_PROVEN, "{}"),
-                arguments(new EntryLost("another answer", ONE, READ_ERROR), NOT_PROVEN, "{}"),
+                arguments(new EntryLost("keeps failing", ONE, new LogUnavailable("", readError)), NOT_PROVEN, "{}"),
+                arguments(new EntryLost("another answer", ONE, readError), NOT_PROVEN, "{}"),
                 arguments(LedgerLost.trimmed("trimmed", REST), NOT_PROVEN, "{}"),
-                arguments(new LogUnavailable("one copy is away", REST, Set.of(), NO_ENTRY), NOT_PROVEN, "{}"),
+                arguments(new LogUnavailable("one copy is away", REST, Set.of(), noEntry), NOT_PROVEN, "{}"),
                 arguments(new DigestMismatch("digest", ONE, new BKException.BKDigestMatchException()), CORRUPT, "{}"),
                 arguments(new MalformedEntry("malformed", ONE, null, null), CORRUPT, "{}"),
-                arguments(new ObjectMissing("no object", REST, NO_LEDGER), OFFLOADED, "{}"));
+                arguments(new ObjectMissing("no object", REST, noLedger), OFFLOADED, "{}"));
     }
 
     @ParameterizedTest
@@ -105,7 +104,8 @@ class SkipEffectTest {
             1 6:2,5,8 | 1         | {}
             """)
     void aSkipGivesUpTheLostEntriesThatItAdds(String skips, String stored, String expected) {
-        LogException lost = new EntryLost("striped", ONE, NO_LEDGER).extendedTo(Set.of(entry(2), entry(5), entry(8)));
+        LogException lost = new EntryLost("striped", ONE, new BKException.BKNoSuchLedgerExistsException())
+                .extendedTo(Set.of(entry(2), entry(5), entry(8)));
 
         assertThat(NO_COPY.givenUp(lost, ApprovedGaps.parse(skips), ApprovedGaps.parse(stored)))
                 .hasToString(expected);
