@@ -148,8 +148,10 @@ public record Participants(PulsarService broker, PulsarCalls calls, UnloadedLogs
         Transactions admin = broker.getAdminClient().transactions();
         if (subscription != null) {
             return admin.getPendingAckStatsAsync(topic, subscription)
-                    .thenApply(stats ->
-                            inState.apply(READY.equals(stats.state) ? "is ready" : "has the state " + stats.state));
+                    .thenApply(stats -> inState.apply(
+                            READY.equals(stats.state)
+                                    ? "has recovered, and may hold back acknowledged messages"
+                                    : "has the state " + stats.state));
         }
         return admin.getTransactionBufferStatsAsync(topic)
                 .thenCombine(admin.getTransactionInBufferStatsAsync(transaction, topic), (buffer, open) -> {
