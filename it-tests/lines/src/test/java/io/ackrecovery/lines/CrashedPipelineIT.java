@@ -117,7 +117,7 @@ class CrashedPipelineIT {
         assertThat(skipped).contains(COME_AGAIN);
         paste(commands.get(3));
 
-        endTransactionsInDoubt();
+        List<String> ends = endTransactionsInDoubt();
         assertThat(paste(DIAGNOSE)).contains("Found nothing wrong");
 
         List<Integer> paid = resume(Range.of(skipped).to());
@@ -142,6 +142,11 @@ class CrashedPipelineIT {
                                 IntStream.range(0, log.orders).boxed().toList());
             }
         }
+        assertThat(paste("pulsar-admin ack-recovery history"))
+                .contains(ends)
+                .contains("skip in public/default/payments", "skip in sub on public/far/orders")
+                .contains("sent between " + lostResults.from() + " and " + lostResults.to())
+                .doesNotContain("order-");
     }
 
     /** Returns a ledger of each kind. */
@@ -225,23 +230,27 @@ class CrashedPipelineIT {
         new DiagnosisResource(near).ofCluster("recovery_stopped", "2 recoveries");
     }
 
-    /** The application's log decides. Where it does not know the outcome, the preview must. */
-    private void endTransactionsInDoubt() throws Exception {
+    /** The application's log decides. Where it does not know the outcome, the preview must. Returns the ends. */
+    private List<String> endTransactionsInDoubt() throws Exception {
         String findHanging = "pulsar-admin ack-recovery find-hanging";
         assertThat(commands(paste(DIAGNOSE))).contains(findHanging);
         Map<String, List<String>> found = brokers.findHanging();
         assertThat(found.keySet()).map(id -> log.byTransaction.get(id).commit()).contains(Commit.UNANSWERED);
+        List<String> ends = new ArrayList<>();
         for (Map.Entry<String, List<String>> each : found.entrySet()) {
             Commit commit = log.byTransaction.get(each.getKey()).commit();
-            String end = commit == Commit.NOT_CALLED ? " --abort " : " --commit ";
-            List<String> right =
-                    each.getValue().stream().filter(line -> line.contains(end)).toList();
+            String end = commit == Commit.NOT_CALLED ? "abort" : "commit";
+            List<String> right = each.getValue().stream()
+                    .filter(line -> line.contains(" --" + end + " "))
+                    .toList();
             assertThat(right).as("%s of %s", end, each).hasSize(1);
             if (commit == Commit.UNANSWERED) {
                 assertThat(paste(preview(right.get(0)))).contains("Decision: commit", "applies its acknowledgements");
             }
             paste(right.get(0));
+            ends.add(end + " of transaction " + each.getKey());
         }
+        return ends;
     }
 
     /** The steps of "Inputs that come again". Returns the orders that have a payment at the end of the input. */
