@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 class IncidentDashboardIT {
 
     private static final String NAMESPACE = "persistent://public/default/";
-    private static final String SKIP = "#health details:first-of-type li:nth-child(3)";
+    private static final String SKIP = "#health details:first-of-type li:nth-child(4)";
     private static final Path PICTURES = Path.of("target/screenshots");
 
     @Test
