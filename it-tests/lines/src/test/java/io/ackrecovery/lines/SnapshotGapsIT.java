@@ -24,7 +24,7 @@ import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.impl.MessageIdImpl;
 import org.apache.pulsar.common.naming.TopicName;
 import org.apache.pulsar.compaction.Compactor;
-import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -58,15 +58,6 @@ class SnapshotGapsIT {
     private static BrokerCluster cluster;
     private static RunningBroker broker;
 
-    @AutoClose
-    private static final AutoCloseable SERVERS = () -> {
-        try {
-            broker.close();
-        } finally {
-            cluster.close();
-        }
-    };
-
     private final DiagnosisResource diagnosis = new DiagnosisResource(broker);
 
     @BeforeAll
@@ -76,6 +67,15 @@ class SnapshotGapsIT {
             BrokerCluster.serveApi(conf);
             SnapshotNamespace.configure(conf);
         });
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        try {
+            broker.close();
+        } finally {
+            cluster.close();
+        }
     }
 
     @ParameterizedTest
