@@ -40,7 +40,7 @@ public final class MessageRecordReader {
         }
     }
 
-    /** Who has sent an entry, and when by that producer's clock. */
+    /** Who sent an entry, and when by that producer's clock. */
     public record Publication(String producer, Instant time) {}
 
     /** Empty for an entry without readable metadata. */

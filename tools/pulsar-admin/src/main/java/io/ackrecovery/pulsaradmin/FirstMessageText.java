@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Prints who has sent the first message of a transaction, when, and with which key. */
+/** Prints who sent the first message of a transaction, when, and with which key. */
 record FirstMessageText(JsonNode message) {
 
     /** The earliest that these answers of brokers have. A broker of 2.0.0 sends none. */

@@ -11,7 +11,7 @@ import org.apache.pulsar.common.protocol.Commands;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who has sent a message, when, and with which key. The producer's name and the key are users' text, and are cut.
+ * Who sent a message, when, and with which key. The producer's name and the key are users' text, and are cut.
  *
  * @param sentAt by the producer's clock, so it must decide nothing
  * @param key null unless its kind is text or Base64
