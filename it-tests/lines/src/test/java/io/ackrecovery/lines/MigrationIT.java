@@ -57,8 +57,8 @@ class MigrationIT {
             new HangingResource(green).awaitHanging(confirmed.getTxnID());
 
             String found = shell.paste("COLUMNS=100 " + FIND);
-            // One screen, and two rows for the first message of each transaction.
-            assertThat(OperatorShell.rowsOf100(found)).isLessThanOrEqualTo(40 + 2 * 2);
+            // One screen, two rows for the first message of each transaction, and one that says where audit is.
+            assertThat(OperatorShell.rowsOf100(found)).isLessThanOrEqualTo(40 + 2 * 2 + 1);
             List<String> commits =
                     found.lines().filter(line -> line.contains(" --commit ")).toList();
             assertThat(commits).hasSize(2);

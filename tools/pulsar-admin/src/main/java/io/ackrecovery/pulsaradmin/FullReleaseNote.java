@@ -10,9 +10,8 @@ import java.util.regex.Pattern;
  */
 final class FullReleaseNote {
 
-    private static final String TEXT = "audit and inspect are commands of bin/ack-recovery in the full release,"
-            + " ack-recovery-VERSION.tar.gz. The smaller broker archive lacks them. Unpack the full release on a"
-            + " broker's host; no restart is needed.";
+    private static final String TEXT =
+            "audit and inspect are in the full release, ack-recovery-VERSION.tar.gz, not in the broker archive.";
 
     /** Not as a part of a path or of a longer name. */
     private static final Pattern COMMAND = Pattern.compile("(?<![^\\s'])(audit|inspect)(?=[.,;:']?(\\s|$))");
