@@ -22,7 +22,6 @@ import io.ackrecovery.store.record.TxnId;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -36,7 +35,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cautions on the dashboard, in a real browser. */
 @Tag("long")
@@ -76,24 +74,27 @@ class CautionsDashboardIT {
         List<String> facts = List.of(names.split(" ", -1));
         Ruling ruling = Ruling.of(
                 facts.stream().map(name -> Fact.named(name).orElseThrow()).collect(Collectors.toSet()));
-        // Only the second has the fields that a broker of 1.7.0 lacks.
+        List<String> topics = List.of(NAMESPACE + "orders");
         List<Map<String, Object>> transactions = Stream.of(new TxnId(0, 900), new TxnId(0, 901))
-                .<Map<String, Object>>map(id -> new HashMap<>(Map.of(
-                        "transaction",
-                        id.toString(),
-                        "kind",
-                        "overdue",
-                        "ageInMillis",
-                        0,
-                        "facts",
-                        facts,
-                        "participants",
-                        List.of(),
-                        "commands",
-                        ruling.commands(id, List.of(NAMESPACE + "orders"), false))))
+                .map(id -> {
+                    EndCommands ends = ruling.commandParts(id, topics, false);
+                    return Map.<String, Object>of(
+                            "transaction",
+                            id.toString(),
+                            "kind",
+                            "overdue",
+                            "ageInMillis",
+                            0,
+                            "facts",
+                            facts,
+                            "participants",
+                            List.of(),
+                            "commands",
+                            ends.commands(),
+                            "commandParts",
+                            Map.of("decisions", ends.decisions(), "previews", ends.previews()));
+                })
                 .toList();
-        EndCommands parts = ruling.commandParts(new TxnId(0, 901), List.of(NAMESPACE + "orders"), false);
-        transactions.get(1).put("commandParts", Map.of("decisions", parts.decisions(), "previews", parts.previews()));
         open();
         browser.script("""
                 const real = fetch;
@@ -108,7 +109,7 @@ class CautionsDashboardIT {
                 .isEqualTo(withAllProviders(cautions));
         assertEachStepHasOneTransaction("#hanging");
         for (TxnId id : List.of(new TxnId(0, 900), new TxnId(0, 901))) {
-            EndCommands ends = ruling.commandParts(id, parts.topics(), false);
+            EndCommands ends = ruling.commandParts(id, topics, false);
             assertThat(shown.lines()).containsAll(ends.previews()).containsAll(ends.commands());
         }
     }
@@ -190,25 +191,6 @@ class CautionsDashboardIT {
         assertEachStepHasOneTransaction("#diagnose-result");
         assertThat(Accessibility.violations(browser)).isEmpty();
         broker.unload(topic);
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "[]",
-                "[{cause: 'coordinator_full', summary: '1 is full.', details: ['Cause: its limit.', 'More: docs/diagnose.md'], steps: []}]"
-            })
-    void aLastingCautionOfThePulsarClusterIsAlwaysInView(String findings) throws Exception {
-        open();
-        browser.script("""
-                const real = fetch;
-                const diagnosis = {findings: %s, checked: ["Examined 1 broker.", %s], incomplete: []};
-                window.fetch = (url, options) => (/diagnosis/.test(url) ? Promise.resolve(Response.json(diagnosis)) : real(url, options));
-                import("./assets/diagnose.js").then((page) => page.watchHealth({headers: () => ({})}, () => false));
-                """.formatted(findings, new ObjectMapper().writeValueAsString(Caution.NO_FAILOVER.line())));
-
-        // The text of a page leaves out what is folded.
-        Pause.until(() -> browser.text("#health").contains(Caution.NO_FAILOVER.line()));
     }
 
     @Test

@@ -355,13 +355,6 @@ class NodeDashboardIT {
         assertThat(page.inView(BUTTONS)).containsExactly("Retry now", "Remove from the list …");
         assertThat(browser.text("#details-advice")).isEmpty();
 
-        // As a node of 1.7.0 answers.
-        page.intercept(
-                path(LOST_LEDGER),
-                "async (send) => Response.json({...await (await send()).json(), canRetry: undefined, canSkip: undefined})");
-        page.await("#skip", "Skip");
-        assertThat(page.inView(BUTTONS)).contains("Retry now");
-
         page.intercept(path(LOST_LEDGER), "(send) => send()");
         storage = CompletableFuture.failedFuture(new ReplayTargetFailed("the target has failed", null));
         page.click("#retry");

@@ -61,7 +61,6 @@ final class Routes {
             entry("assets/history.js", Content.SCRIPT),
             entry("assets/nodes.js", Content.SCRIPT),
             entry("assets/recoveries.js", Content.SCRIPT),
-            entry("assets/release17.js", Content.SCRIPT),
             entry("assets/requests.js", Content.SCRIPT),
             entry("assets/retry.js", Content.SCRIPT),
             entry("assets/scope.js", Content.SCRIPT),

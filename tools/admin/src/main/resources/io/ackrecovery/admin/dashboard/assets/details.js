@@ -155,10 +155,10 @@ function effect(recovery) {
 }
 
 function drawFacts({recovery, isGone, step, cautions}, offers) {
-  const {id, phase, skippable, canSkip, gaps = [], inDoubt = [], history = []} = recovery;
+  const {id, phase, canSkip, gaps = [], inDoubt = [], history = []} = recovery;
   byId("details-facts").hidden = isGone || step !== null;
   setText(byId("details-cause"), shortCause(recovery) || "none");
-  byId("details-advice").hidden = phase !== "stopped" || !(canSkip ?? skippable);
+  byId("details-advice").hidden = phase !== "stopped" || !canSkip;
   byId("details-gaps-section").hidden = gaps.length === 0;
   setChildren(byId("details-gaps"), gaps.map(gapText), item);
   // A preview has its own.

@@ -1,7 +1,7 @@
 // Shows what is wrong in the Pulsar cluster, and on request why the consumers of a topic get nothing.
 
 import {byId} from "./elements.js";
-import {caution, element, groups, IS_BROKER, link, paragraphs, step} from "./finding.js";
+import {element, groups, IS_BROKER, link, paragraphs, step} from "./finding.js";
 import {checkResult, plural} from "./format.js";
 import {request, requestForUser} from "./requests.js";
 
@@ -97,7 +97,7 @@ export function offerDiagnosis({access, address}) {
  * A count, and a headline for each finding, which opens to its details. An open finding would push the next headline out
  * of view, so only a single one is open at first. Each then stays as it was.
  */
-function healthLines({findings, checked, cautions = [], incomplete}, open, previewSkip) {
+function healthLines({findings, checked, incomplete}, open, previewSkip) {
   const line = (key, headline, content) => {
     const details = element("details", element("summary", ...headline), ...content);
     details.dataset.key = key;
@@ -106,7 +106,7 @@ function healthLines({findings, checked, cautions = [], incomplete}, open, previ
   };
   const ended = resultOf({findings, incomplete});
   if (ended === "clear") {
-    return [line("healthy", [element("b", "Found nothing wrong in what was examined.")], paragraphs(checked)), ...paragraphs(cautions.map(caution))];
+    return [line("healthy", [element("b", "Found nothing wrong in what was examined.")], paragraphs(checked))];
   }
   const lines = findings.map((found, index) => {
     const [cause, ...details] = found.paragraphs;
@@ -116,7 +116,7 @@ function healthLines({findings, checked, cautions = [], incomplete}, open, previ
   });
   const title = ended === "finding" ? `${plural(findings.length, "finding", "findings")} in the Pulsar cluster`
     : "Whether anything is wrong in the Pulsar cluster is not known";
-  return [element("h2", title), ...lines, ...paragraphs([...cautions.map(caution), ...incomplete])];
+  return [element("h2", title), ...lines, ...paragraphs(incomplete)];
 }
 
 /**

@@ -5,7 +5,7 @@ import {pages, scope} from "./scope.js";
 
 /** How late a heartbeat may be. With the server's default, a silence shows after 12 to 13 s. */
 const GRACE_MILLIS = 6_500;
-/** The longest pause of a server that does not name its own, as 1.7.0. */
+/** The longest pause until the server has named its own. */
 const QUIET_MILLIS = 15_500;
 /** Between two reloads of the recoveries of all nodes. */
 const REFRESH_MILLIS = 5_000;
@@ -62,7 +62,7 @@ export class Feed {
     for await (const {event, data} of events(response.body, () => this.#heard())) {
       if (event === "hello") {
         const hello = JSON.parse(data);
-        this.#quietMillis = hello.maxQuietMillis ?? QUIET_MILLIS;
+        this.#quietMillis = hello.maxQuietMillis;
         this.#handlers.hello(hello);
         const aborter = this.#aborter;
         this.#load(hello.pageSize, aborter).catch((failure) => aborter.abort(failure));

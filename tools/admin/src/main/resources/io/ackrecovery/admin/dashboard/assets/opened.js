@@ -48,12 +48,11 @@ export class OpenedRecovery {
     return this.#listed === undefined || this.#notFound;
   }
 
-  /** Whether the recovery's state permits the command. The server decides by the same rules; one of 1.7.0 lacks canRetry and canSkip. */
+  /** Whether the recovery's state permits the command. The server decides by the same rules. */
   permits({name, transaction}) {
-    const {phase, skippable, canRetry, canSkip, closable, inDoubt = []} = this.recovery;
-    const waits = phase === "stopped" || phase === "backing_off";
+    const {phase, canRetry, canSkip, closable, inDoubt = []} = this.recovery;
     const isInDoubt = phase === "recovered" && inDoubt.includes(transaction);
-    return !this.isGone && Boolean({retry: canRetry ?? waits, skip: canSkip ?? (waits && skippable),
+    return !this.isGone && Boolean({retry: canRetry, skip: canSkip,
       close: closable && phase !== "closing", commit: isInDoubt, abort: isInDoubt}[name]);
   }
 

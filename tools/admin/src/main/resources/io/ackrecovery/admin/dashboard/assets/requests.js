@@ -1,7 +1,6 @@
 // Sends requests, and puts their failures into words for the user.
 
 import {json} from "./format.js";
-import {completed} from "./release17.js";
 
 /** Above the server's own limits for a request. */
 const TIMEOUT_MILLIS = 180_000;
@@ -18,7 +17,7 @@ export async function request(access, method, url, content = null) {
     const signal = AbortSignal.timeout(TIMEOUT_MILLIS);
     const response = await fetch(url, {method, headers, body: content && JSON.stringify(content), cache: "no-store", signal});
     // The server's own words are about an HTTP header.
-    const body = response.status === 401 ? {error: "This needs a valid token. Try again to enter one."} : completed(await json(response));
+    const body = response.status === 401 ? {error: "This needs a valid token. Try again to enter one."} : await json(response);
     return {ok: response.ok, status: response.status, body};
   } catch {
     return {ok: false, status: 0, body: {error: "The server did not answer."}};
