@@ -19,8 +19,8 @@ public record ClusterAnswers(Map<String, String> answers, Set<String> silent) {
         silent = Set.copyOf(silent);
     }
 
-    /** A larger answer is sent in parts, which a node of 1.7.0 cannot receive. */
-    public static boolean fitsOneMessage(String answer) {
+    /** A larger answer is sent in parts. */
+    static boolean fitsOneMessage(String answer) {
         return answer.length() <= PeerReplyPart.MAX_BYTES
                 && answer.getBytes(StandardCharsets.UTF_8).length <= PeerReplyPart.MAX_BYTES;
     }

@@ -4,8 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A part of an answer that is too large for one {@link PeerReply}. It is a type of its own, so that a node of 1.7.0
- * drops it, and does not take it for a whole answer.
+ * A part of an answer that is too large for one {@link PeerReply}.
  *
  * @param node address of the node
  * @param index from 0

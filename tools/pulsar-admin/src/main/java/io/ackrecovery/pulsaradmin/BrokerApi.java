@@ -209,7 +209,7 @@ final class BrokerApi {
             body = JSON.createObjectNode();
         }
         if (response.getStatusCode() / 100 == 2) {
-            return Release17.completed(body);
+            return body;
         }
         if (response.getStatusCode() == 404 && !body.has("error")) {
             throw new NoApi(broker

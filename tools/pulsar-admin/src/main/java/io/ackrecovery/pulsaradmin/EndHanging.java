@@ -205,7 +205,7 @@ record EndHanging(
         if (searchFailed) {
             all.add("search_failed");
         }
-        return NewerFacts.send(all, api()::ruling);
+        return api().ruling(all);
     }
 
     private void requireAllowed(JsonNode ruling, String decision) throws PulsarAdminException {
@@ -378,21 +378,19 @@ record EndHanging(
         List<Preview> answers = new ArrayList<>();
         for (Preview preview : previews.inOrderOfEnd()) {
             List<Name> unlisted = preview.hasCoordinator() ? previews.unlisted() : List.of();
-            Preview ended = NewerFacts.send(
-                    facts,
-                    known -> send(
-                            preview.broker(),
-                            decision,
-                            preview.topics(),
-                            Map.of(
-                                    "unlisted",
-                                    unlisted,
-                                    "giveUp",
-                                    giveUp,
-                                    "facts",
-                                    known,
-                                    "messagesOnly",
-                                    messagesOnly)));
+            Preview ended = send(
+                    preview.broker(),
+                    decision,
+                    preview.topics(),
+                    Map.of(
+                            "unlisted",
+                            unlisted,
+                            "giveUp",
+                            giveUp,
+                            "facts",
+                            new TreeSet<>(facts),
+                            "messagesOnly",
+                            messagesOnly));
             if (ended.hasSeenLessThan(preview)) {
                 throw refusal("Topics were unloaded meanwhile; repeat the command");
             }

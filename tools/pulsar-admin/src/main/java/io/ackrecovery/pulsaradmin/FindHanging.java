@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 import org.apache.pulsar.client.admin.PulsarAdminException;
@@ -93,7 +94,7 @@ record FindHanging(BrokerApi api, Output out) {
             findings.forEach(finding -> finding.path("facts").forEach(fact -> facts.add(fact.asText())));
             JsonNode ruling = rulings.get(facts);
             if (ruling == null) {
-                ruling = NewerFacts.send(facts, api::ruling);
+                ruling = api.ruling(new TreeSet<>(facts));
                 rulings.put(facts, ruling);
             }
             boolean giveUp = findings.stream()

@@ -66,7 +66,7 @@ record SkipText(Output out, JsonNode recovery, JsonNode preview) {
                                 + each.path("effect").asText().replace('_', ' ')));
     }
 
-    /** Its first note then says why. A broker of 1.7.0 does not have the field. */
+    /** Its first note then says why. */
     private boolean isIncomplete() {
         return !preview.path("complete").asBoolean(true);
     }

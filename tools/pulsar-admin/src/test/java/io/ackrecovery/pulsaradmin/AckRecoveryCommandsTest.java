@@ -26,7 +26,7 @@ class AckRecoveryCommandsTest {
 
     private static final String LOG = "recoveries/t%2Fn%2Fpersistent%2Forders-billing__transaction_pending_ack";
     private static final String TWO_BROKERS = "{\"brokers\": [\"a\", \"b\"]}";
-    private static final String TOO_OLD = "a release of the plug-in before 1.7.0";
+    private static final String TOO_OLD = "a release of the plug-in before 2.0.0";
     private static final String TOPIC = "persistent://t/n/orders";
 
     private static ScriptedBroker broker;
@@ -264,7 +264,7 @@ class AckRecoveryCommandsTest {
         String report = """
                 {"checkedAt": "now", "count": 1, "transactions": [
                  {"transaction": "(0,1)", "facts": ["%s"], "participants": [{"topic": "t"}],
-                  "commands": ["end --topics t --abort --yes"]}]}
+                  "commandParts": {"decisions": ["abort"], "topics": ["t"], "confirmed": true}}]}
                 """;
         scriptHanging("a", "acks_open");
         broker.on("GET brokers/a/hanging/now", 200, report.replace("%s", "acks_open"))
@@ -294,19 +294,6 @@ class AckRecoveryCommandsTest {
         assertThat(run("find-hanging", Map.of()))
                 .contains("Transaction (0,1) on brokers a, b", "End nothing yet", "Not examined yet on broker b: 1")
                 .doesNotContain("--abort", "--commit");
-    }
-
-    @Test
-    void aBrokerThatRefusesANewerFactIsAskedWithoutIt() throws Exception {
-        scriptHanging("a", "acks_open");
-        broker.on("GET brokers/a/hanging/now", 200, """
-                {"checkedAt": "now", "count": 1, "transactions": [{"transaction": "(0,1)",
-                 "facts": ["acks_open", "commit_marker", "kept_open"], "commands": ["end --abort --yes"]}]}
-                """)
-                .on("GET brokers/b/hanging/now", 200, "{\"checkedAt\": \"now\"}")
-                .on("GET ruling?facts=acks_open%2Ccommit_marker%2Ckept_open", 400, "{\"error\": \"unknown fact\"}");
-
-        assertThat(run("find-hanging", Map.of())).contains("'(0,1)' --commit --search --yes");
     }
 
     @Test
@@ -381,7 +368,7 @@ class AckRecoveryCommandsTest {
         width = 100;
         String words = "word ".repeat(40).strip();
         broker.on("GET diagnosis?topic=orders&subscription=a%26b", 200, """
-                {"findings": [{"summary": "two\\nlines", "steps": [{"text": "%1$s", "command": "run %1$s"}]}]}
+                {"findings": [{"summary": "two\\nlines", "steps": [{"paragraphs": [{"text": "%1$s"}], "command": "run %1$s"}]}]}
                 """.formatted(words));
         String printed = run("diagnose", Map.of("TOPIC", "orders", "--subscription", "a&b"));
         assertThat(printed).doesNotContain("two\nlines");
@@ -479,7 +466,7 @@ class AckRecoveryCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.1.0-SNAPSHOT", "1.0.0", "1.6.0", "1.6.12"})
+    @ValueSource(strings = {"0.1.0-SNAPSHOT", "1.0.0", "1.7.0", "1.10.0"})
     void anOldBrokerIsRefusedBeforeAnyCommand(String release) {
         broker.on("GET version", 200, version(release));
 
@@ -494,7 +481,7 @@ class AckRecoveryCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"1.7.0", "1.10.0", "2.0.0-rc.1", "10.0.0", "unknown"})
+    @ValueSource(strings = {"2.0.0", "3.0.0-rc.1", "10.0.0", "unknown"})
     void otherReleasesAreAccepted(String release) throws Exception {
         broker.on("GET version", 200, version(release)).on("GET diagnosis/cluster", 200, "{}");
 
@@ -517,10 +504,10 @@ class AckRecoveryCommandsTest {
         scriptHanging("a", "commit_marker");
         scriptHanging("b", "commit_marker");
 
-        broker.on("GET brokers/b/version", 200, version("1.6.0"));
+        broker.on("GET brokers/b/version", 200, version("1.7.0"));
         assertFails("Broker b: A broker runs " + TOO_OLD, "end-transaction", options);
 
-        broker.on("GET brokers/b/version", 200, version("1.7.0"))
+        broker.on("GET brokers/b/version", 200, version("2.0.0"))
                 .on("GET ruling?facts=commit_marker", 200, "{\"decision\": \"commit\"}");
         assertFails(TOO_OLD, "end-transaction", options);
         assertThat(ends()).isEmpty();
@@ -530,7 +517,7 @@ class AckRecoveryCommandsTest {
     void aBrokerWhoseVersionCannotBeForwardedIsNotCalledOld() throws Exception {
         String quiet = "{\"checkedAt\": \"now\"}";
         broker.on("GET brokers", 200, TWO_BROKERS)
-                .on("GET brokers/a/version", 200, version("1.7.0"))
+                .on("GET brokers/a/version", 200, version("2.0.0"))
                 .on("GET brokers/a/hanging/now", 200, quiet)
                 .on("GET brokers/b/version", 502, "{\"error\":\"broker b does not have the plug-in\"}");
         assertFails("broker b does not have the plug-in", "find-hanging", Map.of());
@@ -543,7 +530,7 @@ class AckRecoveryCommandsTest {
     void withoutARulingAFindingKeepsTheWarningsOfItsBroker() {
         broker.on("GET brokers", 200, "{\"brokers\":[\"a\"]}").on("GET brokers/a/hanging/now", 200, """
                 {"checkedAt": "now", "count": 1, "transactions": [{"transaction": "(0,1)", "facts": ["acks_open"],
-                 "warnings": ["Caution: Stop the clients."], "commands": ["end --abort --yes"]}]}
+                 "warnings": ["Caution: Stop the clients."], "commandParts": {"decisions": ["abort"], "confirmed": true}}]}
                 """);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
 
@@ -651,13 +638,13 @@ class AckRecoveryCommandsTest {
         String quiet = "{\"checkedAt\": \"now\", \"count\": 0}";
         broker.on("GET brokers", 200, TWO_BROKERS)
                 .on("POST brokers/a/repairs?bookies=b1&namespace=&confirmed=true", 200, """
-                        {"state": "repaired", "logs": 3, "steps": ["Load 1 topic again."], "next": [{"text": "Copy.", "command": null}]}
+                        {"state": "repaired", "logs": 3, "steps": ["Load 1 topic again."], "next": [{"paragraphs": [{"text": "Copy."}]}]}
                         """)
                 .on("GET brokers/a/hanging/now", 200, quiet)
                 .on("GET diagnosis/cluster", 200, """
-                        {"findings": [{"cause": "bookies_down", "details": ["Cause: 1 is down."], "steps": [{"text": "Start them.", "command": null}]},
-                                      {"cause": "bookies_emptied", "details": ["Cause: 1 is empty."]},
-                                      {"cause": "recovery_stopped", "details": ["Cause: 1 has stopped."]}],
+                        {"findings": [{"cause": "bookies_down", "reason": "1 is down.", "steps": [{"paragraphs": [{"text": "Start them."}]}]},
+                                      {"cause": "bookies_emptied", "reason": "1 is empty."},
+                                      {"cause": "recovery_stopped", "reason": "1 has stopped."}],
                          "incomplete": ["Not examined: cursors."]}
                         """);
         Map<String, Object> options = Map.of("--bookies", "b1", "--yes", true);
@@ -680,11 +667,11 @@ class AckRecoveryCommandsTest {
     @Test
     void aDiagnosisPrintsASharedStepOnceAndKeepsItsPlace() throws Exception {
         broker.on("GET diagnosis/cluster", 200, """
-                {"findings": [{"steps": [%1$s]}, {"steps": [{"text": "Stop it.", "command": null}, %1$s, {"text": "Copy.", "command": null}]},
+                {"findings": [{"steps": [%1$s]}, {"steps": [{"paragraphs": [{"text": "Stop it."}]}, %1$s, {"paragraphs": [{"text": "Copy."}]}]},
                               {"steps": [%2$s]}, {"steps": [%2$s]}]}
                 """.formatted(
-                        "{\"text\": \"Preview.\", \"command\": \"repair b1\"}",
-                        "{\"text\": \"The steps above for the same cause also apply here.\", \"command\": null}"));
+                        "{\"paragraphs\": [{\"text\": \"Preview.\"}], \"command\": \"repair b1\"}",
+                        "{\"paragraphs\": [{\"text\": \"The steps above also apply here.\"}], \"reference\": true}"));
 
         assertThat(run("diagnose", Map.of()))
                 .containsOnlyOnce("repair b1")

@@ -4,14 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ackrecovery.operations.advice.Caution;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -27,28 +25,7 @@ public final class Printed {
 
     private Printed() {}
 
-    /** Also asserts that the answer of a broker of 1.7.0 is printed alike. */
     public static String diagnosis(JsonNode diagnosis) {
-        String output = print(diagnosis);
-        assertThat(print(Release17.completed(asOfRelease17(diagnosis))))
-                .as("from 1.7.0")
-                .isEqualTo(output);
-        return output;
-    }
-
-    /** The answer without the fields that 1.7.0 lacks. */
-    static JsonNode asOfRelease17(JsonNode answer) {
-        JsonNode copy = answer.deepCopy();
-        copy.findParents("command")
-                .forEach(step -> ((ObjectNode) step).remove(List.of("preview", "skips", "reference")));
-        copy.findParents("details").forEach(finding -> ((ObjectNode) finding).remove(List.of("reason", "section")));
-        for (String field : List.of("paragraphs", "lastingCautions", "commandParts", "holds")) {
-            copy.findParents(field).forEach(owner -> ((ObjectNode) owner).remove(field));
-        }
-        return copy;
-    }
-
-    private static String print(JsonNode diagnosis) {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         new DiagnosisText(new Output(new PrintStream(text, true, UTF_8), false, COLUMNS))
                 .print(diagnosis, diagnosis.has("topic"));

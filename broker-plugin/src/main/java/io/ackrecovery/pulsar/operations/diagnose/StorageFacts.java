@@ -49,7 +49,7 @@ record StorageFacts(
                 Comparator.comparing(StuckCursor::topic).thenComparing(StuckCursor::name);
     }
 
-    /** Adds what other checks of the broker have left out. Release 1.7.0 reads no other field for that. */
+    /** Adds what other checks of the broker have left out. */
     StorageFacts without(List<String> more) {
         return new StorageFacts(
                 failedLoads,

@@ -9,6 +9,7 @@ import io.ackrecovery.admin.diagnose.Diagnosis.Finding;
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.LogNaming;
 import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.operations.advice.AdminCommands;
 import io.ackrecovery.operations.advice.Advice;
@@ -296,7 +297,10 @@ class ExplainerTest {
         List<Finding> findings = cluster.diagnose().findings();
 
         assertThat(findings).hasSize(2);
-        assertThat(commands(findings.get(0))).endsWith(AdminCommands.skipInCoordinator(LogKind.logOfCoordinator(0)));
+        assertThat(commands(findings.get(0)))
+                .endsWith("pulsar-admin ack-recovery skip --topic "
+                        + LogNaming.coordinatorTopic(LogKind.logOfCoordinator(0))
+                        + " --kind transaction_coordinator --yes");
         assertThat(findings.get(1).steps()).singleElement().asString().contains("steps above");
     }
 
@@ -384,7 +388,10 @@ class ExplainerTest {
         Finding found = only(cause);
         assertThat(found.endsByItself()).isEqualTo(ends);
         assertThat(found.steps().toString()).contains(remedy);
-        assertThat(commands(found).contains(AdminCommands.skipInTopic(TOPIC))).isEqualTo(problem == Problem.LOST);
+        assertThat(commands(found)
+                        .contains(
+                                "pulsar-admin ack-recovery skip --topic " + TOPIC + " --kind transaction_buffer --yes"))
+                .isEqualTo(problem == Problem.LOST);
     }
 
     @ParameterizedTest

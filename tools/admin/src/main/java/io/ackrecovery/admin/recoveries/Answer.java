@@ -20,7 +20,7 @@ public record Answer(int status, Object body, Map<String, String> headers, Strin
     public static final Answer TIMED_OUT =
             error(503, "the supervisor did not answer within ack-recovery.api.answer-timeout; try again later");
 
-    /** Other brokers and pulsar-admin, also those of 1.7.0, recognize a route that this release lacks by this text. */
+    /** Other brokers and pulsar-admin recognize a route that this release lacks by this text. */
     public static final Answer NO_SUCH_PATH = error(404, "no such path");
 
     private static final Logger LOG = LoggerFactory.getLogger(Answer.class);

@@ -6,6 +6,7 @@ import io.ackrecovery.supervisor.Recoveries;
 import io.ackrecovery.supervisor.RecoverySupervisor.Accepted;
 import io.ackrecovery.supervisor.RecoverySupervisor.CommandReply;
 import io.ackrecovery.supervisor.RecoverySupervisor.Rejected;
+import io.ackrecovery.supervisor.cluster.ClusterAnswers;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.status.Gap;
 import io.ackrecovery.supervisor.status.GapTimes;
@@ -54,8 +55,7 @@ public final class LocalRecoveries {
             int limit = Math.max(1, Math.min(request.limit(), NodePage.MAX_RECOVERIES));
             return recoveries
                     .status(request.after(), limit)
-                    .thenCombine(
-                            recoveries.use(), (status, use) -> fitting(NodePage.of(operations, status, use), request));
+                    .thenCombine(recoveries.use(), (status, use) -> fitting(NodePage.of(operations, status, use)));
         }
         return answer(request)
                 .exceptionally(failure -> Answer.failed("peer " + type.name(), failure))
@@ -63,20 +63,22 @@ public final class LocalRecoveries {
                     if (type.isCommand()) {
                         CommandAudit.command(type.name(), request.id(), request.from(), answer);
                     }
-                    return answer == NOT_FOUND ? null : fitting(answer, request);
+                    return answer == NOT_FOUND ? null : fitting(answer);
                 });
     }
 
     /** The asking node fetches the rest with its next page. */
-    private static String fitting(NodePage page, RecoveryRequest request) {
+    private static String fitting(NodePage page) {
         String text = Json.text(page);
-        return request.accepts(text) || page.recoveries().size() < 2 ? text : fitting(page.firstHalf(), request);
+        return text.length() <= ClusterAnswers.MAX_CHARS || page.recoveries().size() < 2
+                ? text
+                : fitting(page.firstHalf());
     }
 
     /** An error instead of shorter lists, which the asking node would show as complete. */
-    private static String fitting(Answer answer, RecoveryRequest request) {
+    private static String fitting(Answer answer) {
         String text = Json.text(RecoveryRequest.Reply.of(answer));
-        return request.accepts(text) ? text : Json.text(RecoveryRequest.Reply.of(TOO_LARGE));
+        return text.length() <= ClusterAnswers.MAX_CHARS ? text : Json.text(RecoveryRequest.Reply.of(TOO_LARGE));
     }
 
     /** Returns the instance {@link #NOT_FOUND} if the recovery is not on this node. The stage may fail, for example with a {@link Refusal}. */

@@ -5,7 +5,7 @@ import java.util.TreeSet;
 
 /**
  * Finds the nodes that have a recovery, with a page that begins at its id. A request for the recovery itself would
- * fetch all its gaps and transactions, and a node of 1.7.0 stays silent if those exceed one message.
+ * fetch all its gaps and transactions.
  */
 final class Owners {
 

@@ -82,9 +82,6 @@ final class PeerClient {
 
     private static Answer noAnswer(String node, RecoveryRequest request) {
         String unknown = request.type().isCommand() ? "; the command may have been carried out" : "";
-        String large = request.type() == RecoveryRequest.Type.find
-                ? "; if it runs 1.7.0, the recovery may exceed 512 KiB: ask that node at its web port"
-                : "";
-        return Answer.error(503, "node " + node + " did not answer within " + LIMIT + unknown + large);
+        return Answer.error(503, "node " + node + " did not answer within " + LIMIT + unknown);
     }
 }

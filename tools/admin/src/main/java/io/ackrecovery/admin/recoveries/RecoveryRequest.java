@@ -1,7 +1,7 @@
 package io.ackrecovery.admin.recoveries;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ackrecovery.supervisor.cluster.ClusterAnswers;
 
 /**
  * A request from one node to another, as JSON. Unknown fields are ignored.
@@ -11,10 +11,8 @@ import io.ackrecovery.supervisor.cluster.ClusterAnswers;
  * @param after the page starts after this id
  * @param limit the maximum size of the page
  * @param from the client that sent the HTTP request, for the audit log; null if it is not a command
- * @param acceptsParts whether the answer may exceed one message; false from a node of 1.7.0
  */
-public record RecoveryRequest(
-        Type type, String id, String subject, String after, int limit, String from, boolean acceptsParts) {
+public record RecoveryRequest(Type type, String id, String subject, String after, int limit, String from) {
     public enum Type {
         page,
         find,
@@ -39,24 +37,25 @@ public record RecoveryRequest(
 
     /** Adds the node that forwards the request, for the audit log. */
     RecoveryRequest via(String node) {
-        return from == null ? this : new RecoveryRequest(type, id, subject, after, limit, from + node, acceptsParts);
+        return from == null ? this : new RecoveryRequest(type, id, subject, after, limit, from + node);
     }
 
     static RecoveryRequest page(String after, int limit) {
-        return new RecoveryRequest(Type.page, null, null, after, limit, null, true);
+        return new RecoveryRequest(Type.page, null, null, after, limit, null);
     }
 
-    /** Whether the node that has asked can receive this answer. */
-    boolean accepts(String answer) {
-        return acceptsParts ? answer.length() <= ClusterAnswers.MAX_CHARS : ClusterAnswers.fitsOneMessage(answer);
+    /** A node of 2.0.0 refuses to send an answer above one message unless the request has this field. */
+    @JsonProperty
+    boolean acceptsParts() {
+        return true;
     }
 
     static RecoveryRequest of(Type type, String id, String from) {
-        return new RecoveryRequest(type, id, null, null, 0, from, true);
+        return new RecoveryRequest(type, id, null, null, 0, from);
     }
 
     static RecoveryRequest about(String subject, Type type, String id, String from) {
-        return new RecoveryRequest(type, id, subject, null, 0, from, true);
+        return new RecoveryRequest(type, id, subject, null, 0, from);
     }
 
     /** The reply to a request for one recovery: the same status and body as over HTTP. */

@@ -18,7 +18,7 @@ import java.util.Optional;
  * @param kind what is recovered; omitted if unknown, like {@code topic} and {@code subscription}
  * @param gaps omitted in pages and events, because there may be many
  * @param inDoubt transactions that only an operator ends; omitted like {@code gaps}
- * @param canRetry see {@link RecoveryStatus}; omitted unless the recovery is stopped or backing off, and for a node of 1.7.0
+ * @param canRetry see {@link RecoveryStatus}; omitted unless the recovery is stopped or backing off
  * @param canSkip omitted like {@code canRetry}
  * @param closable whether its node accepts the command to close it; omitted like {@code gaps}
  * @param history omitted like {@code gaps}

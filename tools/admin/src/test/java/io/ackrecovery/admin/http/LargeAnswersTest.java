@@ -27,15 +27,14 @@ import io.ackrecovery.supervisor.policy.Ticker;
 import io.ackrecovery.supervisor.status.LossPreview;
 import io.ackrecovery.supervisor.status.LossPreviews;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -176,48 +175,16 @@ class LargeAnswersTest {
     }
 
     @Test
-    void aNodeOfTheLastReleaseGetsAnErrorInsteadOfShorterLists() throws Exception {
-        JsonNode reply = askAsTheLastRelease(Map.of("type", "find", "id", COORDINATOR));
+    void aNodeOfTheLastReleaseIsAskedForAnswersInParts() throws Exception {
+        List<String> questions = new CopyOnWriteArrayList<>();
+        owner.answer(question -> {
+            questions.add(question);
+            return ofOwner.answerNode(question);
+        });
 
-        assertThat(reply.get("status").asInt()).isEqualTo(502);
-        assertThat(reply.at("/body/error").asText()).contains("larger than this node can receive");
-    }
+        get("api/v1/recoveries/" + COORDINATOR, "");
 
-    @Test
-    void aNodeOfTheLastReleaseGetsShorterPages() throws Exception {
-        List<String> ids = new ArrayList<>();
-        JsonNode page;
-        do {
-            String after = ids.isEmpty() ? "d" : ids.get(ids.size() - 1);
-            page = askAsTheLastRelease(Map.of("type", "page", "after", after, "limit", 200));
-            ids.addAll(page.get("recoveries").findValuesAsText("id"));
-        } while (page.get("more").asBoolean());
-
-        assertThat(ids.equals(LONG_IDS)).isTrue();
-    }
-
-    @Test
-    void aCommandReachesAnOwnerOfTheLastRelease() throws Exception {
-        // Its Pekko drops such an answer.
-        owner.answer(question -> ofOwner.answerNode(question)
-                .thenCompose(answer -> answer != null && answer.length() > FRAME
-                        ? new CompletableFuture<>()
-                        : CompletableFuture.completedFuture(answer)));
-        String path = "api/v1/recoveries/" + COORDINATOR;
-
-        assertThat(answer(TestRequests.post(path + "/commit", "{\"transaction\":\"(0,1)\"}"))
-                        .text())
-                .startsWith("202 by node " + owner.address());
-        assertThat(answer(TestRequests.get(path, "")).text())
-                .contains("503 node " + owner.address(), "may exceed 512 KiB");
-    }
-
-    /** Such a node sends no further field, and receives only one message. */
-    private static JsonNode askAsTheLastRelease(Map<String, Object> question) throws Exception {
-        String answer = ask(Json.tree(question).toString()).answers().get(owner.address());
-        assertThat(answer).isNotNull();
-        assertThat(answer.getBytes(StandardCharsets.UTF_8).length).isLessThan(FRAME);
-        return Json.read(answer, JsonNode.class).orElseThrow();
+        assertThat(questions).hasSize(2).allMatch(question -> question.contains("\"acceptsParts\":true"));
     }
 
     private static ClusterAnswers ask(String question) throws Exception {

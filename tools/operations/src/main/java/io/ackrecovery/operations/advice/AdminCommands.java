@@ -1,6 +1,5 @@
 package io.ackrecovery.operations.advice;
 
-import io.ackrecovery.log.LogNaming;
 import io.ackrecovery.operations.text.Shell;
 import io.ackrecovery.store.record.TxnId;
 import java.util.Collection;
@@ -49,17 +48,6 @@ public final class AdminCommands {
     /** Skips the lost data at which the recovery of a subscription stops. */
     public static String skip(String topic, String subscription) {
         return onSubscription("skip", topic, subscription) + " --yes";
-    }
-
-    /** Skips the lost data at which the recovery of a topic's transactions stops. */
-    public static String skipInTopic(String topic) {
-        return onTopic("ack-recovery skip --topic", topic) + " --kind transaction_buffer --yes";
-    }
-
-    /** Skips the lost data at which the recovery of the coordinator with this log stops. */
-    public static String skipInCoordinator(String log) {
-        return onTopic("ack-recovery skip --topic", LogNaming.coordinatorTopic(log))
-                + " --kind transaction_coordinator --yes";
     }
 
     /** Java decodes its arguments by the locale. */

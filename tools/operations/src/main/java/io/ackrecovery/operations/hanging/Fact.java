@@ -80,7 +80,7 @@ public enum Fact {
 
     /**
      * The coordinator has stored that it may have lost the id's records, or has jumped past the id. The plug-in's
-     * buffers and stores then keep the transaction open. Changes only the advice. Release 1.7.0 refuses this.
+     * buffers and stores then keep the transaction open. Changes only the advice.
      */
     KEPT_OPEN;
 
