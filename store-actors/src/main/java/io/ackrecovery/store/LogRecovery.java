@@ -1,6 +1,7 @@
 package io.ackrecovery.store;
 
 import io.ackrecovery.log.ApprovedGaps;
+import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.PendingAckLogs;
 import io.ackrecovery.store.replay.LogReplay;
 import io.ackrecovery.store.replay.RecordHandler;
@@ -23,6 +24,16 @@ public interface LogRecovery {
 
     /** Decodes and applies the records. Called for each actor of the recovery. */
     RecordHandler<?> records(StoreSettings settings);
+
+    /**
+     * The same request for only the entries after this one. Earlier ones are not read. A log that begins later is replayed from
+     * its beginning. The recovery stops if the log ends before this position, or if it lists its ledger and that is lost.
+     *
+     * @param applied the last entry that the program has applied; {@link LogPosition#EARLIEST} if there is none
+     */
+    default LogRecovery after(LogPosition applied) {
+        return new LaterRecovery(this, applied);
+    }
 
     /**
      * Like {@link #of(String, RecordHandler)}, but the program stores the skips, and the log neither keeps nor adds any.
@@ -56,8 +67,15 @@ public interface LogRecovery {
                 request.approved(),
                 request.approvedIfLost(),
                 request.records(settings),
-                request instanceof OwnLogRecovery own ? own.withSkips(logs) : logs,
+                logsOf(request, logs),
                 settings,
                 supervisor);
+    }
+
+    private static PendingAckLogs logsOf(LogRecovery request, PendingAckLogs logs) {
+        if (request instanceof LaterRecovery later) {
+            return new LogsAfter(logsOf(later.whole(), logs), later.applied());
+        }
+        return request instanceof OwnLogRecovery own ? own.withSkips(logs) : logs;
     }
 }

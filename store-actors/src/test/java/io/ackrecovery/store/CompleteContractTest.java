@@ -274,6 +274,107 @@ class CompleteContractTest {
         run.assertComplete(outcome);
     }
 
+    static Stream<Arguments> ofProgramsAfterAnyEntry() {
+        return ofPrograms()
+                .flatMap(kind -> Stream.of(0, PER_LEDGER - 1, PER_LEDGER, TRIMMED, LEDGERS * PER_LEDGER - 2)
+                        .map(entry -> Arguments.of(kind, entry)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("ofProgramsAfterAnyEntry")
+    void aRecoveryStartsAfterAStoredPosition(Kind kind, int entry) throws Exception {
+        Run run = new Run(kind);
+        run.startAfter(entry);
+
+        run.assertComplete(run.recover(false));
+        assertThat(Answers.of(service.recoveries(Duration.ofSeconds(10)).find(run.name)))
+                .hasValueSatisfying(
+                        status -> assertThat(status.progress().expected()).isEqualTo(run.written.size()));
+    }
+
+    @ParameterizedTest
+    @MethodSource("ofPrograms")
+    void withNothingAfterThePositionNoEntryIsRead(Kind kind) throws Exception {
+        Run run = new Run(kind);
+        String end = run.last();
+        run.startAfter(run.written.size() - 1);
+        AtomicInteger reads = new AtomicInteger();
+        logsByName.put(
+                run.name,
+                (name, abandoned) -> run.log.logs().open(name, abandoned).thenApply(log -> new ForwardingLog(log) {
+                    @Override
+                    public CompletionStage<LogBatch> read(LogPosition from, int maxEntries, int maxBytes) {
+                        reads.incrementAndGet();
+                        return log.read(from, maxEntries, maxBytes);
+                    }
+                }));
+
+        assertThat(run.recover(false))
+                .isInstanceOfSatisfying(
+                        Outcome.Complete.class,
+                        complete -> assertThat(complete.end()).contains(end));
+        assertThat(run.applied).isEmpty();
+        assertThat(reads).hasValue(0);
+    }
+
+    @ParameterizedTest
+    @MethodSource("ofProgramsAtAnyTime")
+    void thePositionHoldsForAllAttempts(Kind kind, When when) throws Exception {
+        Run run = new Run(kind);
+        run.interrupt(when, () -> {});
+        run.startAfter(INTERRUPTED - 3);
+
+        run.assertComplete(run.recover(false));
+    }
+
+    @ParameterizedTest
+    @MethodSource("ofPrograms")
+    void ledgersUpToThePositionMayBeTrimmedOrLost(Kind kind) throws Exception {
+        Run trimmed = new Run(kind);
+        trimmed.log.trim(trimmed.written.get(2 * PER_LEDGER - 1));
+        trimmed.startAfter(2 * PER_LEDGER - 1);
+        Run lost = new Run(kind);
+        lost.log.lose(lost.written.get(0).ledgerId());
+        lost.startAfter(PER_LEDGER);
+
+        trimmed.assertComplete(trimmed.recover(false));
+        lost.assertComplete(lost.recover(false));
+    }
+
+    @ParameterizedTest
+    @MethodSource("ofPrograms")
+    void theRestOfTheLostLedgerOfThePositionIsAGap(Kind kind) throws Exception {
+        for (int ledger : List.of(1, LEDGERS - 1)) {
+            Run run = new Run(kind);
+            run.startAfter(ledger * PER_LEDGER + 2);
+            LogPosition next = run.written.get(0);
+            run.log.lose(next.ledgerId());
+
+            Outcome.Stopped stopped = (Outcome.Stopped) run.recover(false);
+
+            assertThat(stopped.cause())
+                    .isInstanceOfSatisfying(
+                            LedgerLost.class,
+                            lost -> assertThat(lost.gap().first()).isEqualTo(next));
+            assertThat(Answers.of(service.skip(stopped))).isInstanceOf(Outcome.Partial.class);
+            assertThat(run.applied).isEqualTo(run.written.subList(PER_LEDGER - 3, run.written.size()));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("ofPrograms")
+    void aPositionAfterTheEndIsRefused(Kind kind) throws Exception {
+        Run run = new Run(kind);
+        run.after = new LogPosition(Long.MAX_VALUE, 0);
+
+        assertThat(run.recover(true))
+                .isInstanceOfSatisfying(
+                        Outcome.Stopped.class,
+                        stopped -> assertThat(stopped.cause())
+                                .isInstanceOf(LogRefused.class)
+                                .hasMessageContaining("the log ends at " + run.last()));
+    }
+
     private ContractLog create(Kind kind, String name) {
         ManagedLedgerConfig config = bookKeeper.config(PER_LEDGER);
         ReadSettings reads = ReadSettings.DEFAULT;
@@ -300,6 +401,7 @@ class CompleteContractTest {
         private final List<LogPosition> written = new ArrayList<>();
         private final List<LogPosition> applied = new CopyOnWriteArrayList<>();
         private final List<LogGap> gaps = new CopyOnWriteArrayList<>();
+        private @Nullable LogPosition after;
 
         Run(Kind kind) throws Exception {
             log = create(kind, name);
@@ -314,7 +416,14 @@ class CompleteContractTest {
         }
 
         Outcome recover(boolean skips) {
-            return Answers.of(service.recover(name, LogRecovery.of(name, this), skips));
+            LogRecovery whole = LogRecovery.of(name, this);
+            return Answers.of(service.recover(name, after == null ? whole : whole.after(after), skips));
+        }
+
+        /** Expects only the later entries from now on. */
+        void startAfter(int entry) {
+            after = written.get(entry);
+            written.subList(0, entry + 1).clear();
         }
 
         void assertComplete(Outcome outcome) {
