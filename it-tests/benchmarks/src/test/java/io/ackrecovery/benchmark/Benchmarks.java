@@ -45,6 +45,7 @@ public final class Benchmarks {
             case "return" -> ServiceBenchmark.compareReturns(options);
             case "long-replay" -> LongReplayBenchmark.compare(options);
             case "takeover" -> TakeoverBenchmark.compare(options);
+            case RoundTripsBenchmark.NAME -> RoundTripsBenchmark.compare(options);
             case "footprint" -> FootprintBenchmark.run(options);
             case "footprint-child" -> MeasuredBroker.serve(options);
             case "tools" -> ToolsBenchmark.run(options);

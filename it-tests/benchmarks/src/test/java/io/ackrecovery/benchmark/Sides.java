@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.ackrecovery.it.support.BookieSettings;
 import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.CountedLoads;
 import io.ackrecovery.it.support.ProductionCluster;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -152,6 +153,12 @@ final class Sides implements AutoCloseable {
         if (benchmark.equals("tools")) {
             try (ToolCluster cluster = new ToolCluster(options)) {
                 answer(new ToolsBenchmark(cluster, options));
+            }
+            return;
+        }
+        if (benchmark.equals(RoundTripsBenchmark.NAME)) {
+            try (CountedLoads loads = new CountedLoads(options.text("--provider", ""), options::configure)) {
+                answer(new RoundTripsBenchmark(loads, options));
             }
             return;
         }

@@ -42,7 +42,7 @@ public final class BookieRequests {
     }
 
     /** The name of a v2 request's operation. Of v3, only a read without a fence has a name; else the whole request. */
-    private static String kind(Object request) throws ReflectiveOperationException {
+    static String kind(Object request) throws ReflectiveOperationException {
         if (!(request instanceof BookieProtocol.Request)) {
             String text = request.toString();
             return text.contains("operation: READ_ENTRY") && !text.contains("FENCE_LEDGER") ? "read" : text;
