@@ -4,7 +4,6 @@ import io.ackrecovery.admin.AdminContext;
 import io.ackrecovery.admin.ClusterPeers;
 import io.ackrecovery.admin.RecoveryFeed;
 import io.ackrecovery.admin.diagnose.Diagnoses;
-import io.ackrecovery.admin.hanging.HangingReport;
 import io.ackrecovery.admin.hanging.HangingTransactions;
 import io.ackrecovery.admin.history.StoredHistory;
 import io.ackrecovery.admin.http.AdminServlet;
@@ -39,7 +38,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongFunction;
-import java.util.function.Supplier;
 import javax.servlet.Servlet;
 import org.apache.pulsar.broker.PulsarService;
 
@@ -60,10 +58,7 @@ final class BrokerAdmin {
 
     /** What the API and the other tools need of {@link Tool#HANGING}, or the replacements while it is off. */
     private record Hanging(
-            HangingTransactions routes,
-            LossPreviews previews,
-            Supplier<HangingReport> latestReport,
-            LongFunction<CompletionStage<Void>> coordinatorLoader) {}
+            HangingTransactions routes, LossPreviews previews, LongFunction<CompletionStage<Void>> coordinatorLoader) {}
 
     private final Tools tools;
     private final InstantSource clock;
@@ -176,7 +171,7 @@ final class BrokerAdmin {
         atEnd(replay, hanging::close);
         LossPreviews commands = hanging.inDoubtCommands(losses, settings.admin().answerTimeout());
         hanging.start(settings.replayOnly(), replay.meters());
-        return new Hanging(hanging, commands, hanging::latestReport, hanging::requireLoaded);
+        return new Hanging(hanging, commands, hanging::requireLoaded);
     }
 
     private Hanging withoutHanging(Replay replay) {
@@ -189,7 +184,6 @@ final class BrokerAdmin {
         return new Hanging(
                 routes,
                 new PreviewsOnly(doubts(replay), refusal),
-                routes::report,
                 coordinator -> CompletableFuture.failedFuture(refusal));
     }
 
@@ -206,7 +200,7 @@ final class BrokerAdmin {
                 replay.settings().diagnose(),
                 node,
                 unfinished,
-                hanging.latestReport(),
+                hanging.routes()::report,
                 lastSkip::at,
                 clock,
                 watch.orElseThrow(() -> tools.refusal(Tool.TOPIC_WATCH)));

@@ -1,7 +1,9 @@
 package io.ackrecovery.pulsar.operations.advice;
 
 import io.ackrecovery.admin.Paragraph;
+import io.ackrecovery.admin.TermNames;
 import io.ackrecovery.admin.diagnose.Diagnosis;
+import io.ackrecovery.operations.advice.Action;
 import io.ackrecovery.operations.advice.Advice;
 import io.ackrecovery.operations.advice.Caution;
 import io.ackrecovery.operations.advice.EndAdvice;
@@ -16,7 +18,7 @@ public final class AdviceViews {
 
     /** Stands for the steps that an earlier finding has. */
     public static final Diagnosis.Step REFERENCE =
-            new Diagnosis.Step(SEE_ABOVE, null, List.of(Paragraph.note(SEE_ABOVE)), null, null, true);
+            new Diagnosis.Step(SEE_ABOVE, null, List.of(Paragraph.note(SEE_ABOVE)), null, null, null, true);
 
     private AdviceViews() {}
 
@@ -29,7 +31,18 @@ public final class AdviceViews {
                         .toList(),
                 step.preview(),
                 log == null || log.topic() == null ? null : new Diagnosis.Skipped(log.topic(), log.subscription()),
+                step.runs() == null ? null : view(step.runs()),
                 false);
+    }
+
+    private static Diagnosis.Action view(Action action) {
+        return new Diagnosis.Action(
+                TermNames.of(action.name()),
+                action.kind() == null ? null : Advice.Log.option(action.kind()),
+                action.topic(),
+                action.subscription(),
+                action.transaction(),
+                action.bookies());
     }
 
     /** A step that only has cautions to read. */
@@ -37,7 +50,7 @@ public final class AdviceViews {
         List<Paragraph> paragraphs = Stream.concat(Stream.of(Paragraph.note(action)), cautions.stream())
                 .toList();
         String text = paragraphs.stream().map(Paragraph::text).collect(Collectors.joining(" "));
-        return new Diagnosis.Step(text, null, paragraphs, null, null, false);
+        return new Diagnosis.Step(text, null, paragraphs, null, null, null, false);
     }
 
     public static List<Paragraph> explanation(EndAdvice advice) {

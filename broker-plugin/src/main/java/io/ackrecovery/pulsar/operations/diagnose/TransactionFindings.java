@@ -257,6 +257,6 @@ record TransactionFindings(Observations seen, long now, Duration heldBackAfter) 
                 .toList();
         List<String> commands = ruling.commands(
                 transaction.known().id(), topics, listed.stream().anyMatch(Participant::deleted));
-        return draft.steps(new Advice(advice.steps(commands)));
+        return draft.steps(new Advice(advice.steps(transaction.known().id().toString(), commands)));
     }
 }

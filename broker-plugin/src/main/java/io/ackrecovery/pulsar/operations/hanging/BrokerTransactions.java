@@ -107,7 +107,7 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
     private final List<ObservableDoubleGauge> gauges = new CopyOnWriteArrayList<>();
     private volatile HangingReport report = HangingReport.EMPTY;
 
-    /** Null if a periodic check or a command has followed it. */
+    /** Null if a periodic check or a failed command has followed it. */
     private volatile @Nullable Look lastLook;
 
     /** When the last periodic check has succeeded, by the monotonic clock. */
@@ -193,7 +193,7 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
         } else {
             checkedAt = clocks.monotonic();
             for (Meter meter : meters) {
-                gauges.addAll(HangingMetrics.register(meter, this::report));
+                gauges.addAll(HangingMetrics.register(meter, this::periodicReport));
                 gauges.add(HangingMetrics.registerDelay(meter, this::delay));
             }
             schedule();
@@ -258,8 +258,7 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
                 Math.max(0, clocks.monotonic() - checkedAt - settings.interval().toMillis()));
     }
 
-    @Override
-    public HangingReport report() {
+    private HangingReport periodicReport() {
         HangingReport last = report;
         return last.off() == null && last.notExamined().isEmpty() && delay().compareTo(OVERDUE) > 0
                 ? last.withNotExamined(List.of("hanging transactions, whose check is overdue"))
@@ -267,12 +266,13 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
     }
 
     /**
-     * The result of the last periodic check, or of a {@link #look} since then. Its {@code notExamined} is always that of
-     * the periodic check: a look also names running recoveries, which have ended long before it expires.
+     * The list and the diagnosis both use this, so that they agree. Its {@code notExamined} is always that of the periodic
+     * check: a look also names running recoveries, which have ended long before it expires.
      */
-    public HangingReport latestReport() {
+    @Override
+    public HangingReport report() {
         Look look = lastLook;
-        HangingReport periodic = report();
+        HangingReport periodic = periodicReport();
         return look != null && clocks.monotonic() < look.expiresAt()
                 ? look.report().withNotExamined(periodic.notExamined())
                 : periodic;
@@ -413,10 +413,20 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
                 .whenCompleteAsync(
                         (ended, failure) -> {
                             check.onEnded(found.transaction());
-                            lastLook = null;
+                            if (failure != null) {
+                                lastLook = null;
+                            } else if (!request.messagesOnly()) {
+                                unlist(found.transaction().toString());
+                            }
                         },
                         thread)
                 .thenCompose(ended -> before);
+    }
+
+    private void unlist(String transaction) {
+        report = report.without(transaction);
+        Look look = lastLook;
+        lastLook = look == null ? null : new Look(look.report().without(transaction), look.expiresAt());
     }
 
     private CompletableFuture<Examination> examine(TxnID id, List<String> topics) {

@@ -32,7 +32,7 @@ class BrokerTransactionsTest {
         try (BrokerTransactions transactions = start(Duration.ofMillis(100))) {
             // The second check begins when the failure of the first is in the report.
             verify(broker, timeout(30_000).atLeast(2)).getState();
-            assertThat(transactions.latestReport().notExamined())
+            assertThat(transactions.report().notExamined())
                     .singleElement()
                     .asString()
                     .contains("hanging transactions, whose last check has failed: ", "broken");
@@ -43,10 +43,10 @@ class BrokerTransactionsTest {
     void anOverdueCheckIsNotExamined() {
         try (BrokerTransactions transactions = start(Duration.ofHours(1))) {
             nanos.set(Duration.ofMinutes(65).toNanos());
-            assertThat(transactions.latestReport().notExamined()).isEmpty();
+            assertThat(transactions.report().notExamined()).isEmpty();
 
             nanos.set(Duration.ofMinutes(66).toNanos());
-            assertThat(transactions.latestReport().notExamined())
+            assertThat(transactions.report().notExamined())
                     .containsExactly("hanging transactions, whose check is overdue");
         }
     }

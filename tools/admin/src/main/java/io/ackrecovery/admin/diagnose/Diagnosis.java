@@ -59,7 +59,17 @@ public record Diagnosis(
             List<Paragraph> paragraphs,
             @Nullable String preview,
             @Nullable Skipped skips,
+            @Nullable Action runs,
             boolean reference) {}
+
+    /** What a command of the plug-in does, so that a client can do the same through the API. */
+    public record Action(
+            String name,
+            @Nullable String kind,
+            @Nullable String topic,
+            @Nullable String subscription,
+            @Nullable String transaction,
+            List<String> bookies) {}
 
     /** The recovery that a command skips data of. */
     public record Skipped(String topic, @Nullable String subscription) {}

@@ -142,6 +142,15 @@ public record HangingReport(
         return new HangingReport(off, checkedAt, count, listed, notKnown, incomplete, pending, notExamined);
     }
 
+    /** After a command has ended that transaction. */
+    public HangingReport without(String transaction) {
+        List<Hanging> others = transactions.stream()
+                .filter(each -> !each.transaction().equals(transaction))
+                .toList();
+        int left = count - (transactions.size() - others.size());
+        return new HangingReport(off, checkedAt, left, others, notKnown, incomplete, pending, notExamined);
+    }
+
     /** Replaces {@link #notExamined}. */
     public HangingReport withNotExamined(List<String> texts) {
         return new HangingReport(off, checkedAt, count, transactions, notKnown, incomplete, pending, texts);

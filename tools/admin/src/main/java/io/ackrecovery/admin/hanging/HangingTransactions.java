@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
  */
 public interface HangingTransactions {
 
-    /** The result of the last periodic check. */
+    /** The result of the last periodic check, or of a recent {@link #look} since then. */
     HangingReport report();
 
     /** The id of this broker. */

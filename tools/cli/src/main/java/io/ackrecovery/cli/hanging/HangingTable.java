@@ -110,7 +110,7 @@ public record HangingTable(PrintWriter out, Colors paint, boolean all) {
             if (!sharesWhy) {
                 text.sentences(label("why"), found.why());
             }
-            for (Advice.Step step : EndAdvice.of(found.ruling()).steps(found.commands())) {
+            for (Advice.Step step : EndAdvice.of(found.ruling()).steps(found.transaction(), found.commands())) {
                 text.sentences(label("remedy"), step.text());
                 text.command(label("end"), Objects.requireNonNull(step.command()));
             }

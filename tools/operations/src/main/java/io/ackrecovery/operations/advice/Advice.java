@@ -53,26 +53,35 @@ public record Advice(List<Step> steps) {
      * @param action what to do and under which condition, as sentences
      * @param warnings what to do first, and the consequences
      * @param skipped the log in which the command skips something
+     * @param runs null unless the command is one of the plug-in
      */
     public record Step(
             String action,
             List<String> warnings,
             @Nullable String command,
             List<Caution> cautions,
-            @Nullable Log skipped) {
+            @Nullable Log skipped,
+            @Nullable Action runs) {
 
         Step(String action, List<String> warnings, @Nullable String command) {
-            this(action, warnings, command, List.of(), null);
+            this(action, warnings, command, List.of(), null, null);
         }
 
         /** @param mayReturn whether the data is only unavailable */
         static Step toSkip(String action, Log log, boolean mayReturn, CleanUp cleanUp) {
             return new Step(
-                    action,
-                    costOfSkip(log.kind(), mayReturn),
-                    log.skip(mayReturn ? "skip --unavailable" : "skip"),
-                    Caution.of(new Caution.Skip(log.kind(), mayReturn, cleanUp)),
-                    log);
+                            action,
+                            costOfSkip(log.kind(), mayReturn),
+                            log.skip(mayReturn ? "skip --unavailable" : "skip"),
+                            Caution.of(new Caution.Skip(log.kind(), mayReturn, cleanUp)),
+                            log,
+                            null)
+                    .running(Action.on(Action.Name.SKIP, log));
+        }
+
+        /** A step without a command runs nothing. */
+        Step running(Action what) {
+            return command == null ? this : new Step(action, warnings, command, cautions, skipped, what);
         }
 
         static Step of(String action) {
@@ -216,28 +225,31 @@ public record Advice(List<Step> steps) {
 
     /** Follows the steps for several recoveries that go on by themselves. */
     public static Step toListRecoveries() {
-        return Step.of("List all recoveries with their causes.", TOOL + "list");
+        return Step.of("List all recoveries with their causes.", TOOL + "list").running(Action.of(Action.Name.LIST));
     }
 
     /** Takes the place of the retry of one recovery, if several have stopped with its problem. */
     public static Step toRetryAll(Step ofOne) {
         return new Step(
-                ofOne.action(),
-                List.of("This retries all stopped recoveries, and the clients of their topics reconnect."),
-                TOOL + "retry --all-stopped --all-brokers");
+                        ofOne.action(),
+                        List.of("This retries all stopped recoveries, and the clients of their topics reconnect."),
+                        TOOL + "retry --all-stopped --all-brokers")
+                .running(Action.of(Action.Name.RETRY_ALL));
     }
 
     /** For a finding about the Pulsar cluster that only the facts of a topic can decide. */
     public static Step toDiagnose(String topic) {
         return Step.of(
-                "Diagnose each topic that is named above, which prints the next step. This changes nothing.",
-                AdminCommands.onTopic("ack-recovery diagnose", topic));
+                        "Diagnose each topic that is named above, which prints the next step. This changes nothing.",
+                        AdminCommands.onTopic("ack-recovery diagnose", topic))
+                .running(Action.toDiagnose(topic));
     }
 
     public static Step toFindHanging() {
         return Step.of(
-                "List the hanging transactions, with the commands that end them. This changes nothing.",
-                TOOL + "find-hanging");
+                        "List the hanging transactions, with the commands that end them. This changes nothing.",
+                        TOOL + "find-hanging")
+                .running(Action.of(Action.Name.FIND_HANGING));
     }
 
     public static Step forSilentCoordinators() {

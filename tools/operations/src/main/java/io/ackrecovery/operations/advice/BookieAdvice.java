@@ -89,13 +89,14 @@ public final class BookieAdvice {
         return bookies.isEmpty()
                 ? REPAIR
                 : Step.of(
-                        (bookies.size() > 1
-                                        ? "Check the mounts first, because a disk that is not mounted looks empty."
-                                                + " If these bookies have lost their data"
-                                        : "If this bookie has lost its data")
-                                + " for good, preview the repair, which changes nothing."
-                                + " Add any other bookie that has lost its disks.",
-                        AdminCommands.repair(bookies));
+                                (bookies.size() > 1
+                                                ? "Check the mounts first, because a disk that is not mounted looks empty."
+                                                        + " If these bookies have lost their data"
+                                                : "If this bookie has lost its data")
+                                        + " for good, preview the repair, which changes nothing."
+                                        + " Add any other bookie that has lost its disks.",
+                                AdminCommands.repair(bookies))
+                        .running(Action.toRepair(bookies));
     }
 
     static Step toRestore(Disks disks) {

@@ -50,10 +50,11 @@ public record EndAdvice(Ruling ruling, TransactionFacts facts, Optional<String> 
     }
 
     /** @param commands those of {@link Ruling#commands} */
-    public List<Step> steps(List<String> commands) {
+    public List<Step> steps(String transaction, List<String> commands) {
         List<Decision> ends = ruling.offered();
         return IntStream.range(0, commands.size())
-                .mapToObj(index -> Step.of(action(ends.get(index)), commands.get(index)))
+                .mapToObj(index -> Step.of(action(ends.get(index)), commands.get(index))
+                        .running(Action.toEnd(transaction, ends.get(index) == COMMIT)))
                 .toList();
     }
 

@@ -49,11 +49,15 @@ public final class FailureAdvice {
         }
         List<Step> steps = new ArrayList<>();
         steps.add(new Step(
-                problem == Problem.UNAVAILABLE && known.disks().areBroken()
-                        ? BookieAdvice.toRestore(known.disks()).action() + " Then retry."
-                        : beforeRetry(problem, known.ledger() == null ? "the ledger" : "ledger " + known.ledger()),
-                log.kind() == LogKind.PENDING_ACKS && log.topic() != null ? List.of(Advice.RECONNECT) : List.of(),
-                log.command("retry")));
+                        problem == Problem.UNAVAILABLE && known.disks().areBroken()
+                                ? BookieAdvice.toRestore(known.disks()).action() + " Then retry."
+                                : beforeRetry(
+                                        problem, known.ledger() == null ? "the ledger" : "ledger " + known.ledger()),
+                        log.kind() == LogKind.PENDING_ACKS && log.topic() != null
+                                ? List.of(Advice.RECONNECT)
+                                : List.of(),
+                        log.command("retry"))
+                .running(Action.on(Action.Name.RETRY, log)));
         if (known.disks().callForRepair(problem)) {
             steps.add(BookieAdvice.REPAIR);
             if (known.disks() == Disks.UNREADABLE && known.isSkippable()) {
@@ -88,11 +92,13 @@ public final class FailureAdvice {
                 String command = log.command("skip --snapshot");
                 yield List.of(
                         new Step(
-                                "If that takes too long, read the whole topic instead.",
-                                Advice.beforeSkipOfSnapshot(),
-                                command == null ? null : command + " --yes",
-                                List.of(),
-                                log),
+                                        "If that takes too long, read the whole topic instead.",
+                                        Advice.beforeSkipOfSnapshot(),
+                                        command == null ? null : command + " --yes",
+                                        List.of(),
+                                        log,
+                                        null)
+                                .running(Action.on(Action.Name.SKIP, log)),
                         BookieAdvice.REPAIR);
             }
             case UNAVAILABLE -> whileUnavailable(log, known);

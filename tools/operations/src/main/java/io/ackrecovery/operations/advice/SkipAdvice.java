@@ -67,7 +67,8 @@ public final class SkipAdvice {
                 one.warnings(),
                 "pulsar-admin ack-recovery skip --all-stopped --all-brokers --kind " + Log.option(kind) + " --yes",
                 one.cautions(),
-                one.skipped());
+                one.skipped(),
+                Action.on(Action.Name.SKIP_ALL, Log.unnamed(kind)));
     }
 
     private static String plural(LogKind kind) {
@@ -105,8 +106,14 @@ public final class SkipAdvice {
                     .toList();
             steps.add(
                     skip.text().equals(previous)
-                            ? new Step("The same for " + name(log) + ".", List.of(), skip.command(), List.of(), log)
-                            : new Step(skip.action(), skip.warnings(), skip.command(), unread, log));
+                            ? new Step(
+                                    "The same for " + name(log) + ".",
+                                    List.of(),
+                                    skip.command(),
+                                    List.of(),
+                                    log,
+                                    skip.runs())
+                            : new Step(skip.action(), skip.warnings(), skip.command(), unread, log, skip.runs()));
             previous = skip.text();
         }
         if (skips.size() > 1) {
