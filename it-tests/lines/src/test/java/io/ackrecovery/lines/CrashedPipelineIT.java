@@ -1,16 +1,12 @@
 package io.ackrecovery.lines;
 
+import static io.ackrecovery.lines.CrashedPipeline.BOOKS;
+import static io.ackrecovery.lines.CrashedPipeline.COORDINATOR;
 import static io.ackrecovery.lines.Payments.ORDERS;
 import static io.ackrecovery.lines.Payments.RESULTS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ackrecovery.it.support.BrokerCluster;
-import io.ackrecovery.it.support.Coordinators;
-import io.ackrecovery.it.support.HangingCases;
-import io.ackrecovery.it.support.HangingResource;
-import io.ackrecovery.it.support.OperatorShell;
 import io.ackrecovery.it.support.Pause;
-import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.TransactionClient;
 import io.ackrecovery.lines.Payments.Attempt;
 import io.ackrecovery.lines.Payments.Commit;
@@ -20,18 +16,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.apache.pulsar.client.admin.PulsarAdmin;
 import org.apache.pulsar.client.admin.Topics;
 import org.apache.pulsar.client.api.Message;
-import org.apache.pulsar.client.api.MessageId;
-import org.apache.pulsar.client.api.transaction.Transaction;
-import org.apache.pulsar.common.naming.SystemTopicNames;
-import org.apache.pulsar.common.policies.data.ManagedLedgerInternalStats;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -47,19 +37,8 @@ class CrashedPipelineIT {
 
     private static final String DIAGNOSE = "pulsar-admin ack-recovery diagnose";
     private static final String PIPELINE = TransactionClient.SUBSCRIPTION;
-    private static final String BOOKS = "books";
-    private static final String COORDINATOR =
-            SystemTopicNames.TRANSACTION_COORDINATOR_ASSIGN.getPartition(0).toString();
     private static final String COME_AGAIN = "docs/applications.md#inputs-that-come-again";
     private static final Pattern RANGE = Pattern.compile("was sent between (\\S+) and (\\S+)\\.");
-
-    private static final List<String> UNTIL_THE_CRASH = List.of(
-            "managedLedgerMaxEntriesPerLedger=" + BrokerCluster.ENTRIES_PER_LEDGER,
-            "managedLedgerMinLedgerRolloverTimeMinutes=0",
-            // As if the crash came within a second: only the pending-ack log has the acknowledgements.
-            "managedLedgerDefaultMarkDeleteRateLimit=0.0001",
-            "managedLedgerCursorPositionFlushSeconds=3600",
-            "metadataStoreSessionTimeoutMillis=300000");
 
     /** The times that a skip has printed. */
     private record Range(Instant from, Instant to) {
@@ -73,30 +52,22 @@ class CrashedPipelineIT {
     Path folder;
 
     private final Payments.Log log = new Payments.Log();
-    private BrokerCluster cluster;
+    private CrashedPipeline pipeline;
     private TwoBrokers brokers;
-    private List<Integer> nearLostAcknowledgements = List.of();
 
     @BeforeEach
     void start() throws Exception {
-        cluster = BrokerCluster.withoutGarbageCollection(1);
-        try (RunningBroker first = cluster.runWithoutClient(BrokerCluster.OURS, conf -> {})) {
-            first.broker().getAdminClient().namespaces().createNamespace("public/far", Set.of("it"));
-        }
+        pipeline = new CrashedPipeline(folder, log);
     }
 
     @AfterEach
     void stop() throws Exception {
-        if (brokers == null) {
-            cluster.close();
-        } else {
-            brokers.stop();
-        }
+        pipeline.stop();
     }
 
     @Test
     void thePrintedCommandsEndTheIncident() throws Exception {
-        restartWithout(runUntilTheCrash());
+        brokers = pipeline.crash();
 
         String wayOut = paste(DIAGNOSE);
         List<String> commands = commands(wayOut);
@@ -149,87 +120,6 @@ class CrashedPipelineIT {
                 .doesNotContain("order-");
     }
 
-    /** Returns a ledger of each kind. */
-    private List<Long> runUntilTheCrash() throws Exception {
-        try (BrokerProcess near = BrokerProcess.start(cluster, folder.resolve("near"), UNTIL_THE_CRASH);
-                BrokerProcess far = BrokerProcess.start(cluster, folder.resolve("far"), UNTIL_THE_CRASH)) {
-            near.own(COORDINATOR, RESULTS);
-            far.own(ORDERS);
-            PulsarAdmin admin = near.admin();
-            admin.topics().createSubscription(RESULTS, BOOKS, MessageId.earliest);
-            try (TransactionClient client = new TransactionClient(near.serviceUrl(), Pause.TIMEOUT)) {
-                Payments payments = new Payments(client, PIPELINE, log);
-                pay(payments, 3);
-                // While it is open, Pulsar trims no log, and every replay of the results begins here.
-                payments.order();
-                payments.prepare(payments.receive());
-                pay(payments, 8);
-                long ofResults = lastLedger(admin.topics().getInternalStats(RESULTS));
-                pay(payments, 12);
-                // Each order has at least two records, so the current ledger ends within five orders on either side.
-                nearLostAcknowledgements =
-                        IntStream.range(log.orders - 5, log.orders + 5).boxed().toList();
-                long ofAcknowledgements = lastLedger(admin.transactions()
-                        .getPendingAckInternalStats(ORDERS, PIPELINE, false)
-                        .pendingAckLogStats
-                        .managedLedgerInternalStats);
-                pay(payments, 6);
-
-                payments.order();
-                Transaction halfCommitted = payments.prepare(payments.receive());
-                payments.order();
-                payments.sendResult(payments.receive());
-                payments.order();
-
-                // The result gets its commit marker, and the order does not.
-                long entries = admin.topics().getInternalStats(RESULTS).entriesAddedCounter;
-                far.kill();
-                payments.commitWithoutAnswer(halfCommitted);
-                Pause.until(() -> admin.topics().getInternalStats(RESULTS).entriesAddedCounter > entries);
-                long ofCoordinator = lastLedger(admin.transactions()
-                        .getCoordinatorInternalStats(0, false)
-                        .transactionLogStats
-                        .managedLedgerInternalStats);
-                near.kill();
-                return List.of(ofResults, ofAcknowledgements, ofCoordinator);
-            }
-        }
-    }
-
-    /** Every fourth order is paid only at its second attempt. */
-    private static void pay(Payments payments, int orders) throws Exception {
-        for (int i = 0; i < orders; i++) {
-            if (payments.order() % 4 == 2) {
-                TransactionClient.abort(payments.prepare(payments.receive()));
-            }
-            payments.pay(payments.receive());
-        }
-    }
-
-    private static long lastLedger(ManagedLedgerInternalStats stats) {
-        return Long.parseLong(stats.lastConfirmedEntry.split(":", -1)[0]);
-    }
-
-    private void restartWithout(List<Long> ledgers) throws Exception {
-        RunningBroker near = cluster.runWithoutClient(BrokerCluster.OURS, HangingResource::configure);
-        for (long ledger : ledgers) {
-            near.broker().getBookKeeperClient().deleteLedger(ledger);
-        }
-        HangingCases.own(near.broker(), "pulsar/system");
-        HangingCases.own(near.broker(), "public/default");
-        RunningBroker far = cluster.runWithoutClient(BrokerCluster.OURS, HangingResource::configure);
-        HangingCases.own(far.broker(), "public/far");
-        brokers = new TwoBrokers(
-                cluster, near, far, new OperatorShell(folder, near.broker().getWebServiceAddress()), folder);
-
-        // The loads that clients cause when they reconnect, before the operator stops them.
-        var unused = Coordinators.of(near.broker()).connect(0);
-        topics().getSubscriptions(ORDERS);
-        topics().getSubscriptions(RESULTS);
-        new DiagnosisResource(near).ofCluster("coordinator_stopped");
-        new DiagnosisResource(near).ofCluster("recovery_stopped", "2 recoveries");
-    }
-
     /** The application's log decides. Where it does not know the outcome, the preview must. Returns the ends. */
     private List<String> endTransactionsInDoubt() throws Exception {
         String findHanging = "pulsar-admin ack-recovery find-hanging";
@@ -272,7 +162,7 @@ class CrashedPipelineIT {
             assertThat(dropped)
                     .as("paid orders that came again, which only a lost acknowledgement may cause")
                     .isNotEmpty()
-                    .isSubsetOf(nearLostAcknowledgements);
+                    .isSubsetOf(pipeline.nearLostAcknowledgements());
             Pause.until(() -> topics().getStats(ORDERS, true)
                             .getSubscriptions()
                             .get(PIPELINE)
