@@ -246,7 +246,7 @@ public final class RecoveryService {
             ClusterSettings cluster = ClusterSettings.create(config);
             ClusterPreflight.check(cluster);
             OutcomeGauge gauge =
-                    new OutcomeGauge(policy, cluster.governor().outage().window(), Ticker.system());
+                    new OutcomeGauge(policy, settings.supervisor().outage().window(), Ticker.system());
             ActorSystem<Command> system = startSystem(
                     RecoveryObserver.all(observer, gauge), cluster.governor().fallback());
             ClusterNode node = ClusterNode.start(

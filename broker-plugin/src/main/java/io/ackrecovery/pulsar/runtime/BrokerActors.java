@@ -39,7 +39,9 @@ record BrokerActors(ActorSystem<Command> system, ActorRef<BrokerLogs.Command> lo
         if (settings.cluster().enabled()) {
             GovernorSettings governor = settings.cluster().governor();
             OutcomeGauge gauge = new OutcomeGauge(
-                    PendingAckFailurePolicy.standard(), governor.outage().window(), Ticker.system());
+                    PendingAckFailurePolicy.standard(),
+                    settings.recovery().supervisor().outage().window(),
+                    Ticker.system());
             system = system(settings, broker, logs, RecoveryObserver.all(observer, gauge), governor.fallback());
             peers = Optional.of(BrokerPeers.start(
                     broker, system, gauge, settings.cluster(), settings.discovery(), settings.config()));

@@ -10,6 +10,7 @@ import io.ackrecovery.store.FoldingTarget;
 import io.ackrecovery.store.PendingAckFailurePolicy;
 import io.ackrecovery.store.RecoveryService;
 import io.ackrecovery.supervisor.RecoverySupervisor;
+import io.ackrecovery.supervisor.SupervisorSettings;
 import io.ackrecovery.supervisor.cluster.ClusterNode;
 import io.ackrecovery.supervisor.cluster.ClusterSettings;
 import io.ackrecovery.supervisor.cluster.OutcomeGauge;
@@ -62,7 +63,9 @@ final class BenchmarkNode {
                 .get();
         ClusterSettings cluster = ClusterSettings.create(config);
         OutcomeGauge gauge = new OutcomeGauge(
-                PendingAckFailurePolicy.standard(), cluster.governor().outage().window(), Ticker.system());
+                PendingAckFailurePolicy.standard(),
+                SupervisorSettings.create(config).outage().window(),
+                Ticker.system());
         ReadOnlyLogs stored = new ReadOnlyLogs(
                 ((ManagedLedgerFactoryImpl) broker.getDefaultManagedLedgerFactory()).getMetaStore(),
                 client,

@@ -100,14 +100,10 @@ class BrokerClusterIT {
         for (ManySubscriptions many : topics) {
             loading.addAll(many.load().values());
         }
-        Pause.until(() -> fleet.lines().all().stream().anyMatch(line -> line.startsWith("Cluster outage detected")));
         Pause.until(() -> storesThatFailed() == loading.size());
         int before = failedReads();
-        Pause.of(Duration.ofSeconds(5));
-        assertThat(failedReads() - before)
-                .as("attempts in 5 s of an outage, one per second")
-                .isBetween(2, 8);
-        Pause.until(() -> sumOfNodes("/leased") == 1 && sumOfNodes("/summary/permits/retryLimit") == 1);
+        Pause.until(() -> failedReads() - before >= 2 * loading.size());
+        Pause.until(() -> sumOfNodes("/leased") == CAP && sumOfNodes("/summary/permits/retryLimit") == CAP);
 
         failReads(ledgers, 0);
         long back = System.nanoTime();
@@ -267,7 +263,7 @@ class BrokerClusterIT {
         return URLEncoder.encode(store, StandardCharsets.UTF_8);
     }
 
-    /** Number of recoveries that have failed. Each fails only once, because an outage limits retries. */
+    /** Number of recoveries that have failed. */
     private long storesThatFailed() {
         JsonNode stores = fleet.get(0, "/api/v1/recoveries?scope=cluster&limit=1000&query=many");
         return stores.findValues("lastCause").stream()

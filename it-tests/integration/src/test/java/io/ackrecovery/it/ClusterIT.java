@@ -188,14 +188,14 @@ class ClusterIT {
         }
     }
 
-    /** Returns when the governor has detected the outage, each log has been tried, and no attempt has failed for a second. */
+    /** Returns when each node has detected the outage, each log has been tried, and no attempt has failed for a second. */
     private long beginOutage() throws Exception {
         bookies.bookKeeper().stopAllBookies();
         recoverAll();
         Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> {
             NodeEvents events = nodes.events();
             long now = System.nanoTime();
-            return events.first(Kind.OUTAGE, 0) != null
+            return events.count(Kind.OUTAGE, 0, now) >= 3
                     && events.logs(Kind.FAILED).size() == LOG_COUNT
                     && events.count(Kind.FAILED, now - TimeUnit.SECONDS.toNanos(1), now) <= 1;
         });

@@ -39,6 +39,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class MixedClusterIT {
 
+    private static final int FALLBACK_PERMITS = 3;
+
     private record Broker(Path home, int webPort) {}
 
     private final List<JavaProcess> processes = new ArrayList<>();
@@ -62,9 +64,24 @@ class MixedClusterIT {
 
     @Test
     void eachVersionJoinsTheOtherAndGetsALeaseFromIt() throws Exception {
-        Broker released = installRelease(withTls("released"));
-        Broker current = install("current", withTls("current"), "ackRecoverySupervisorPaceRetries=true");
+        shareLeasesUnderEachGovernor(
+                installRelease(withTls("released")),
+                install("current", withTls("current"), "ackRecoverySupervisorPaceRetries=true"));
+    }
 
+    /** The upgraded broker still has a setting that only the release knows. */
+    @Test
+    void withoutTlsTheVersionsShareFixedLimits() throws Exception {
+        Broker current = install("current", withFixedLimits());
+
+        shareLeasesUnderEachGovernor(installRelease(withFixedLimits()), current);
+
+        assertThat(view(current).get("nodes"))
+                .allMatch(node -> node.at("/summary/permits/retryLimit").asInt() == FALLBACK_PERMITS);
+        assertThat(current.home().resolve("out")).content().contains("ackRecoveryClusterOutageStep is ignored");
+    }
+
+    private void shareLeasesUnderEachGovernor(Broker released, Broker current) throws Exception {
         JavaProcess first = start(released);
         String oldGovernor = awaitLeases(released);
         start(current);
@@ -77,40 +94,21 @@ class MixedClusterIT {
         assertThat(awaitLeases(released, current)).isNotEqualTo(oldGovernor);
     }
 
-    @Test
-    void withoutTlsTheVersionsReachEachOtherOnlyAtTheirWebPorts() throws Exception {
-        Broker released = installRelease(withoutTls());
-        Broker current = install("current", withoutTls());
-        JavaProcess first = start(released);
-        awaitLeases(released);
-        start(current);
-
-        Pause.until(() -> view(current).path("state").asText().equals("joined"));
-        assertThat(view(current).get("governor")).isEqualTo(view(released).get("governor"));
-        for (Broker broker : List.of(released, current)) {
-            assertThat(read(broker, "recoveries?scope=brokers").get("answered")).hasSize(2);
-            assertThat(view(broker).get("nodes")).hasSize(1);
-            assertThat(view(broker).get("unresponsive")).hasSize(1);
-        }
-
-        first.signal("TERM");
-        first.awaitExit();
-        Broker upgraded = install("upgraded", withoutTls());
-        start(upgraded);
-        awaitLeases(current, upgraded);
-    }
-
     private List<String> withTls(String name) throws Exception {
         ClusterCertificates certificates = new ClusterCertificates(folder);
         return certificates.brokerConf(certificates.selfSigned(name));
     }
 
-    private static List<String> withoutTls() {
-        return List.of("ackRecoveryClusterEnabled=true", "ackRecoveryClusterPort=" + FreePort.take());
+    private static List<String> withFixedLimits() {
+        return List.of(
+                "ackRecoveryClusterEnabled=true",
+                "ackRecoveryClusterPort=" + FreePort.take(),
+                "ackRecoveryClusterFallbackPermits=" + FALLBACK_PERMITS,
+                "ackRecoveryClusterOutageStep=2s");
     }
 
     private Broker installRelease(List<String> node) throws Exception {
-        Broker released = install("released", node, "ackRecoveryAccessReads=authorized");
+        Broker released = install("released", node);
         PluginFiles.released(Path.of(System.getProperty("ackrecovery.it.release")))
                 .install(released.home());
         return released;

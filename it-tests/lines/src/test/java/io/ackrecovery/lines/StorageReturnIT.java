@@ -69,7 +69,7 @@ class StorageReturnIT {
             settings.put("brokerClient_operationTimeoutMs", "12000");
             settings.put("ackRecoveryClusterEnabled", "true");
             settings.put("ackRecoveryClusterPort", "0");
-            settings.put("ackRecoveryClusterOutageProbeInterval", "1h");
+            settings.put("ackRecoveryClusterFixedLimits", "true");
         });
         broker = cluster.brokers().get(0);
     }
@@ -79,7 +79,7 @@ class StorageReturnIT {
         cluster.heal();
     }
 
-    /** Forty logs are an outage, for the supervisor and for the governor. */
+    /** Forty logs are an outage. */
     @ParameterizedTest
     @CsvSource({"STOP, 3", "CUT, 3", "STOP, 40"})
     void subscriptionsResumeWhenOneCopyIsBack(Fault fault, int count) throws Exception {
@@ -93,11 +93,7 @@ class StorageReturnIT {
             loading = logs.load();
             loading.keySet().forEach(name -> awaitBackoff(SubscriptionLogs.name(topic, name)));
             if (isOutage) {
-                // The governor counts first attempts only if retries fail too.
-                for (String name : loading.keySet()) {
-                    new RecoveryResource(broker, SubscriptionLogs.name(topic, name)).retry();
-                }
-                Pause.until(() -> lines.all().stream().anyMatch(line -> line.startsWith("Cluster outage detected")));
+                Pause.until(() -> lines.all().stream().anyMatch(line -> line.startsWith("Outage detected")));
             }
         }
         int probes = broker.tap().failedProbes();
@@ -107,7 +103,7 @@ class StorageReturnIT {
 
         for (String name : loading.keySet()) {
             String log = SubscriptionLogs.name(topic, name);
-            assertThat(attempts(broker, log)).as(log).isBetween(2, MAX_ATTEMPTS + (isOutage ? 1 : 0));
+            assertThat(attempts(broker, log)).as(log).isBetween(2, MAX_ATTEMPTS);
             assertThat(((PendingAckHandleImpl) loading.get(name).get()).getIndividualAckPositions())
                     .hasSize(ENTRIES);
         }

@@ -28,13 +28,8 @@ public record ClusterSettings(
         GovernorSettings governor) {
 
     private static final String FIXED_LIMITS = "ack-recovery.cluster.fixed-limits";
-    private static final List<String> LIMITS = List.of(
-            "max-attempts",
-            "max-retries-per-second",
-            "fallback-permits",
-            "attempt-limit",
-            "outage.probe-interval",
-            "outage.step");
+    private static final List<String> LIMITS =
+            List.of("max-attempts", "max-retries-per-second", "fallback-permits", "attempt-limit");
 
     /** The delay before a node joins again. */
     @Section("ack-recovery.cluster.restart-backoff")

@@ -1,6 +1,5 @@
 package io.ackrecovery.supervisor.cluster;
 
-import io.ackrecovery.supervisor.status.OutageState;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -27,8 +26,6 @@ final class GovernorAccounts {
     private final GovernorSettings settings;
     private final long id;
     private final long beganAt;
-    private final ClusterOutage outage;
-    private final ProbeRotation probing;
     private final TreeMap<String, NodeAccount> accounts = new TreeMap<>();
     private final Map<String, Long> departed = new HashMap<>();
     private Set<String> members = Set.of();
@@ -42,17 +39,11 @@ final class GovernorAccounts {
         this.settings = settings;
         this.id = id;
         this.beganAt = now;
-        this.outage = new ClusterOutage(settings);
-        this.probing = new ProbeRotation(settings);
     }
 
     /** The nodes with an account. */
     Set<String> nodes() {
         return accounts.keySet();
-    }
-
-    OutageState outage() {
-        return outage.state();
     }
 
     /**
@@ -103,12 +94,9 @@ final class GovernorAccounts {
         boolean mine = isMine(report);
         if (!mine && report.epoch() >= epoch) {
             epoch = report.epoch() + 1;
-            if (report.outage()) {
-                outage.inherit(now);
-            }
         }
         NodeAccount account = accounts.get(report.node());
-        NodeReport before = account == null ? null : account.report();
+        boolean isNew = account == null;
         if (account == null) {
             account = new NodeAccount(settings);
             accounts.put(report.node(), account);
@@ -119,16 +107,9 @@ final class GovernorAccounts {
         report.departed().stream()
                 .filter(address -> !members.contains(address))
                 .forEach(address -> departed.putIfAbsent(address, now));
-        if (before == null) {
+        if (isNew) {
             for (PermitKind kind : PermitKind.values()) {
                 initialPermits.merge(kind, account.committed(kind, now), Integer::sum);
-            }
-        } else {
-            outage.addResults(
-                    report.outcomes().failures() - before.outcomes().failures(),
-                    report.outcomes().successes() - before.outcomes().successes());
-            if (report.outcomes().returns() > before.outcomes().returns()) {
-                outage.storageReturned();
             }
         }
     }
@@ -139,7 +120,6 @@ final class GovernorAccounts {
         List<NodeAccount> reporting = accounts.values().stream()
                 .filter(account -> account.isReporting(now))
                 .toList();
-        outage.update(snapshot(reporting), now);
         List<NodeLease> leases = new ArrayList<>();
         if (!hasMajority(reporting)) {
             return leases;
@@ -168,8 +148,8 @@ final class GovernorAccounts {
                 report.number(),
                 permits,
                 retries,
-                outage.state() == OutageState.OPEN ? probing.startsPerSecond() : settings.retriesPerSecond(retries),
-                outage.state() != OutageState.CLOSED,
+                settings.retriesPerSecond(retries),
+                false,
                 start);
     }
 
@@ -179,10 +159,7 @@ final class GovernorAccounts {
         int[] committed = reporting.stream()
                 .mapToInt(account -> account.committed(kind, now))
                 .toArray();
-        boolean probes = kind == PermitKind.RETRIES && outage.state() == OutageState.OPEN;
-        int[] grants = probes
-                ? probing.permits(reporting, now)
-                : shares(kind, reporting, free + Arrays.stream(committed).sum(), now);
+        int[] grants = shares(kind, reporting, free + Arrays.stream(committed).sum(), now);
         for (int i = 0; i < grants.length; i++) {
             grants[i] = Math.min(grants[i], committed[i] + Math.max(0, free));
             free -= Math.max(0, grants[i] - committed[i]);
@@ -192,13 +169,12 @@ final class GovernorAccounts {
 
     /** @param pool permits that are free or committed to the reporting nodes */
     private int[] shares(PermitKind kind, List<NodeAccount> reporting, int pool, long now) {
-        boolean limited = kind == PermitKind.RETRIES && outage.state() != OutageState.CLOSED;
-        // A lease is never below the fallback, except for retries in an outage.
-        int base = limited ? 0 : settings.fallbackPermits();
+        // A lease is never below the fallback.
+        int base = settings.fallbackPermits();
         int[] beyond = reporting.stream()
                 .mapToInt(account -> Math.max(0, kind.wanted(account.report().use()) - base))
                 .toArray();
-        int rest = (limited ? Math.min(outage.permits(), pool) : pool) - base * reporting.size();
+        int rest = pool - base * reporting.size();
         long turn = now / settings.leaseTerm().toNanos();
         return Arrays.stream(FairShares.maxMin(rest, beyond, (int) (turn % Math.max(1, beyond.length))))
                 .map(share -> base + share)
@@ -236,20 +212,6 @@ final class GovernorAccounts {
         reporting.forEach(account -> addresses.add(account.report().address()));
         addresses.retainAll(members);
         return addresses.size() * 2 > members.size();
-    }
-
-    private ClusterOutage.Snapshot snapshot(List<NodeAccount> reporting) {
-        int failing = 0;
-        int active = 0;
-        int inUse = 0;
-        int wanted = 0;
-        for (NodeAccount account : reporting) {
-            failing += account.report().outcomes().failing();
-            active += account.report().outcomes().heardOf();
-            inUse += PermitKind.RETRIES.inUse(account.report().use());
-            wanted += PermitKind.RETRIES.wanted(account.report().use());
-        }
-        return new ClusterOutage.Snapshot(failing, active, inUse, wanted);
     }
 
     private void removeExpired(long now) {

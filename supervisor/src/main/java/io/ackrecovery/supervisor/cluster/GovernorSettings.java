@@ -18,7 +18,6 @@ public record GovernorSettings(
         @Bounds(min = "1s", max = "1d") Duration attemptLimit,
         @Bounds(min = "attempt-limit", max = "7d") Duration rememberFor,
         @Bounds(min = "10ms", max = "10s") Duration reportInterval,
-        ClusterOutageSettings outage,
         boolean fixedLimits) {
 
     public GovernorSettings {
@@ -31,7 +30,6 @@ public record GovernorSettings(
                 attemptLimit,
                 rememberFor,
                 reportInterval,
-                outage,
                 fixedLimits);
         SettingsBinder.check(
                 "ack-recovery.cluster.lease-term", leaseTerm, reportInterval.multipliedBy(6), Duration.ofHours(1));

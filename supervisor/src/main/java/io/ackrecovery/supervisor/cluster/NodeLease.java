@@ -14,7 +14,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
  * @param permits concurrent attempts of recoveries that have not failed
  * @param retries concurrent attempts of recoveries that have failed, in addition
  * @param retriesPerSecond retries that may start per second
- * @param outage whether the governor has detected an outage
+ * @param outage whether a governor of 2.0.0 holds back retries; later ones never do
  * @param start the retries that a node without fixed limits starts with, instead of the limits above
  */
 record NodeLease(

@@ -16,6 +16,7 @@ final class NodeLeases {
     private final long term;
     private final Duration attemptLimit;
     private final boolean fixedLimits;
+    private final PermitShare fallback;
     private final Ticker ticker;
     private final NavigableMap<Long, Long> sentAt = new TreeMap<>();
     private long number;
@@ -23,7 +24,6 @@ final class NodeLeases {
     private long governor;
     private long lastGrant;
     private long grantInForce;
-    private boolean outage;
     private PermitLease last;
 
     NodeLeases(String node, GovernorSettings settings, Ticker ticker) {
@@ -31,6 +31,7 @@ final class NodeLeases {
         this.term = settings.leaseTerm().toNanos();
         this.attemptLimit = settings.attemptLimit();
         this.fixedLimits = settings.fixedLimits();
+        this.fallback = settings.fallback();
         this.ticker = ticker;
     }
 
@@ -39,7 +40,7 @@ final class NodeLeases {
         long now = ticker.nanos();
         sentAt.values().removeIf(at -> now - at >= term);
         sentAt.put(++number, now);
-        return new NodeReport(node, address, number, use, epoch, governor, grantInForce, outage, outcomes, departed);
+        return new NodeReport(node, address, number, use, epoch, governor, grantInForce, outcomes, departed);
     }
 
     /** Returns the permits of a lease; null if it is outdated or from an earlier governor. */
@@ -56,14 +57,15 @@ final class NodeLeases {
             grantInForce = 0;
         }
         lastGrant = lease.grant();
-        outage = lease.outage();
         if (!fixedLimits) {
             int start = Math.max(1, lease.start());
             return new PermitLease(PermitShare.unpaced(0), PermitShare.unpaced(start), sent + term, attemptLimit, true);
         }
+        // Every governor reserves the fallback for this node, also one that leases less.
+        boolean heldBack = lease.outage() && lease.retries() <= fallback.permits();
         last = new PermitLease(
                 PermitShare.unpaced(lease.permits()),
-                new PermitShare(lease.retries(), lease.retriesPerSecond()),
+                heldBack ? fallback : new PermitShare(lease.retries(), lease.retriesPerSecond()),
                 sent + term,
                 attemptLimit);
         return last;

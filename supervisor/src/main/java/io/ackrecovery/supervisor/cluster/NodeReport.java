@@ -1,6 +1,6 @@
 package io.ackrecovery.supervisor.cluster;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.ackrecovery.supervisor.permit.PermitUse;
 import java.util.List;
 
@@ -14,7 +14,6 @@ import java.util.List;
  * @param epoch the highest epoch seen in a lease; 0 if there was none
  * @param governor the governor that sent that lease
  * @param grant the latest confirmed lease of that governor
- * @param outage whether that governor had detected an outage
  * @param outcomes results of attempts
  * @param departed addresses of nodes that have left the cluster, as far as this node remembers
  */
@@ -26,7 +25,6 @@ record NodeReport(
         long epoch,
         long governor,
         long grant,
-        boolean outage,
         Outcomes outcomes,
         List<String> departed) {
 
@@ -36,25 +34,17 @@ record NodeReport(
         departed = departed == null ? List.of() : List.copyOf(departed);
     }
 
-    /**
-     * Results of attempts.
-     *
-     * @param failing recoveries whose latest result within the window is a failure that {@link OutcomeGauge} counts
-     * @param heardOf those, and the recoveries whose latest result within the window is a success
-     * @param failures retries that failed and are retried again, since the supervisor started
-     * @param successes retries that made progress, since the supervisor started
-     * @param returns how often awaited storage has returned, since the supervisor started
-     */
-    record Outcomes(
-            int failing,
-            int heardOf,
-            long failures,
-            long successes,
-            @JsonInclude(JsonInclude.Include.NON_DEFAULT) long returns) {
-        static final Outcomes NONE = new Outcomes(0, 0, 0, 0);
+    /** @param failing the count of the node's {@link OutcomeGauge} */
+    record Outcomes(int failing) {
+        static final Outcomes NONE = new Outcomes(0);
 
-        Outcomes(int failing, int heardOf, long failures, long successes) {
-            this(failing, heardOf, failures, successes, 0);
+        /**
+         * A governor of 2.0.0 holds back all retries once the failing recoveries are a large share of this number, until
+         * nodes report successes. This node reports none, so it keeps that share small.
+         */
+        @JsonProperty
+        int heardOf() {
+            return 100_000;
         }
     }
 }

@@ -1,7 +1,6 @@
 package io.ackrecovery.supervisor.cluster;
 
 import io.ackrecovery.supervisor.policy.Ticker;
-import io.ackrecovery.supervisor.status.OutageState;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -31,7 +30,6 @@ final class RecoveryGovernor extends AbstractBehavior<RecoveryGovernor.Command> 
     private final Ticker ticker;
     private final Cluster cluster;
     private final Map<String, ActorRef<NodeLease>> nodes = new HashMap<>();
-    private OutageState lastOutage = OutageState.CLOSED;
 
     interface Command {}
 
@@ -81,7 +79,6 @@ final class RecoveryGovernor extends AbstractBehavior<RecoveryGovernor.Command> 
         accounts.nextLeases(ticker.nanos())
                 .forEach(lease -> nodes.get(lease.node()).tell(lease));
         nodes.keySet().retainAll(accounts.nodes());
-        logOutage(accounts.outage());
         return this;
     }
 
@@ -92,14 +89,5 @@ final class RecoveryGovernor extends AbstractBehavior<RecoveryGovernor.Command> 
         }
         accounts.members(addresses, ticker.nanos());
         return this;
-    }
-
-    private void logOutage(OutageState state) {
-        if (lastOutage == OutageState.CLOSED && state != OutageState.CLOSED) {
-            log.warn("Cluster outage detected. Retries are slowed down until it ends");
-        } else if (lastOutage != OutageState.CLOSED && state == OutageState.CLOSED) {
-            log.info("Cluster outage ended");
-        }
-        lastOutage = state;
     }
 }

@@ -55,13 +55,6 @@ class ClusterIsolationTest {
         assertThat(slowestHealthy(() -> {})).isGreaterThan(limit());
     }
 
-    @Test
-    void detectsAnOutageLimitThatAppliesToBothKinds() {
-        cluster.mutation = SimulatedCluster.Mutation.ONE_LIMIT;
-        hang(100);
-        assertThat(slowestHealthy(() -> {})).isGreaterThan(limit());
-    }
-
     /** One replay and one {@code stalled-after}. */
     private Duration limit() {
         return Duration.ofNanos(SimulatedNode.REPLAY).plus(supervisor.stalledAfter());

@@ -34,16 +34,7 @@ class ClusterMessageTest {
     private static final Serialization SERIALIZATION = SerializationExtension.get(KIT.system());
     private static final CBORMapper CBOR = new CBORMapper();
     private static final NodeReport REPORT = new NodeReport(
-            "n1",
-            "h:1",
-            40,
-            new PermitUse(5, 9, 6, 2, 1, 4),
-            3,
-            77,
-            11,
-            true,
-            new NodeReport.Outcomes(1, 2, 3, 4),
-            List.of("h:2"));
+            "n1", "h:1", 40, new PermitUse(5, 9, 6, 2, 1, 4), 3, 77, 11, new NodeReport.Outcomes(1), List.of("h:2"));
 
     /** A message and its bytes as written by the first version. */
     private record Sample(ClusterMessage message, String bytes) {
@@ -117,6 +108,12 @@ class ClusterMessageTest {
                     .isInstanceOf(sample.message().getClass())
                     .isNotEqualTo(sample.message());
         }
+    }
+
+    @Test
+    void readsAReportWithTheCountsOfTheFormerOutageRule() {
+        assertThat(read(ReportMessage.class.getName(), HexFormat.of().parseHex(Golden.REPORTED_WITH_OUTAGE)))
+                .isEqualTo(new ReportMessage(REPORT, actor("link")));
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.ackrecovery.supervisor.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ackrecovery.supervisor.permit.PermitUse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,24 +46,31 @@ class ClusterNodesTest {
     }
 
     @Test
-    void outageCausesFewAttempts() {
+    void aLogWhoseCauseHasEndedDoesNotWaitForThoseThatStillFail() {
+        bookies.out = true;
+        int logs = 300;
+        TestNode.Bookies mended = new TestNode.Bookies();
+        mended.out = true;
+        nodes.get(1).recover(bookies, "failing", logs);
+        nodes.get(1).recover(mended, "mended", 1);
+        await().atMost(TIMEOUT).until(() -> mended.failed.get() >= 2);
+
+        int before = bookies.failed.get();
+        mended.out = false;
+        await().atMost(TIMEOUT).until(() -> mended.recovered.get() == 1);
+
+        assertThat(bookies.failed.get() - before).as("attempts of the others").isLessThan(3 * logs);
+        assertThat(nodes.get(1).outages).hasValue(1);
+    }
+
+    @Test
+    void theLimitHoldsDuringAndAfterAnOutage() {
         bookies.out = true;
         int logs = 60;
         for (int i = 0; i < nodes.size(); i++) {
             nodes.get(i).recover(bookies, "n" + i, logs);
         }
-        await().atMost(TIMEOUT).until(() -> bookies.failed.get() >= 10);
-        // Until the governor has detected the outage, the nodes make 30 probes a second by themselves.
-        await().atMost(TIMEOUT).untilAsserted(() -> {
-            for (int round = 0; round < 2; round++) {
-                int before = bookies.failed.get();
-                long start = System.nanoTime();
-                await().atMost(TIMEOUT).until(() -> bookies.failed.get() >= before + 6);
-                assertThat(Duration.ofNanos(System.nanoTime() - start))
-                        .as("time of 6 probes")
-                        .isGreaterThan(Duration.ofSeconds(1));
-            }
-        });
+        await().atMost(TIMEOUT).until(() -> bookies.failed.get() >= 3 * 3 * logs);
         bookies.out = false;
         await().atMost(TIMEOUT).until(() -> bookies.recovered.get() == 3 * logs);
         // Nodes that each use the whole cap would reach three times the cap. The simulation checks the exact cap.
@@ -78,17 +84,8 @@ class ClusterNodesTest {
         for (int i = 0; i < nodes.size(); i++) {
             nodes.get(i).recover(bookies, "n" + i, logs);
         }
-        List<PermitUse> throttled = new ArrayList<>();
-        await().pollInterval(Duration.ofMillis(20)).atMost(TIMEOUT).until(() -> {
-            // A lease has fewer retries than the fallback permits only in an outage of the cluster.
-            nodes.stream()
-                    .map(TestNode::use)
-                    .filter(use -> use.leased() > 0 && use.retriesLeased() < 4)
-                    .forEach(throttled::add);
-            return bookies.recovered.get() == 3 * logs;
-        });
+        await().atMost(TIMEOUT).until(() -> bookies.recovered.get() == 3 * logs);
 
-        assertThat(throttled).isEmpty();
         // A node suspects an outage until its first retry has succeeded.
         assertThat(nodes).extracting(node -> node.outages.get()).allMatch(outages -> outages <= 1);
     }

@@ -28,8 +28,6 @@ class ClusterSettingsTest {
                 "max-attempts = 64",
                 "max-retries-per-second = 200",
                 "fallback-permits = 4",
-                "outage.probe-interval = 5s",
-                "outage.step = 1s",
                 "attempt-limit = 60s",
                 "fixed-limits = true"
             })
@@ -71,8 +69,7 @@ class ClusterSettingsTest {
                 "fallback-permits = 65; ack-recovery.cluster.fallback-permits must be from 1 to 64",
                 "lease-term = 1s; ack-recovery.cluster.lease-term must be from",
                 "remember-for = 1s; ack-recovery.cluster.remember-for must be from",
-                "outage.share = 0; ack-recovery.cluster.outage.share must be above 0",
-                "outage.min-recoveries = 1; ack-recovery.cluster.outage.min-recoveries must be from 2",
+                "outage.step = 1s; ack-recovery.cluster.outage.step is not a setting",
                 "tls.key-store = k.p12; ack-recovery.cluster.tls.key-store and",
                 "lease-terms = 1s; ack-recovery.cluster.lease-terms is not a setting",
                 "bind-address = \"\"; ack-recovery.cluster.bind-address must be"

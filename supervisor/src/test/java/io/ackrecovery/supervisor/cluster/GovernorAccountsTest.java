@@ -6,21 +6,22 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.ackrecovery.supervisor.permit.PermitLease;
 import io.ackrecovery.supervisor.permit.PermitShare;
 import io.ackrecovery.supervisor.permit.PermitUse;
-import io.ackrecovery.supervisor.status.OutageState;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class GovernorAccountsTest {
     private static final Duration TERM = Duration.ofSeconds(10);
     private static final Duration AFTERMATH = Duration.ofSeconds(70);
 
     /** Many recent failures. */
-    private static final NodeReport.Outcomes OUTAGE = new NodeReport.Outcomes(20, 20, 20, 0);
+    private static final NodeReport.Outcomes OUTAGE = new NodeReport.Outcomes(20);
 
     private final GovernorSettings settings = TestSettings.governor(
             "max-attempts = 50, max-retries-per-second = 100, fallback-permits = 1, lease-term = 10s, attempt-limit = 60s");
@@ -68,45 +69,15 @@ class GovernorAccountsTest {
                 .containsExactly(tuple("a", 1, 48), tuple("b", 48, 1), tuple("c", 1, 1));
     }
 
-    @Test
-    void outageDoesNotLimitRecoveriesThatHaveNotFailed() {
+    @ParameterizedTest
+    @EnumSource(PermitKind.class)
+    void failuresDoNotLowerTheLeases(PermitKind kind) {
         governor.expireAllLeases();
         failAll();
-        assertThat(governor.round())
+        assertThat(governor.round(kind))
                 .containsEntry("a", 17)
                 .containsEntry("b", 17)
                 .containsEntry("c", 16);
-        assertThat(governor.accounts.outage()).isEqualTo(OutageState.OPEN);
-    }
-
-    @Test
-    void returningStorageLeasesHalfOfTheRetryPermitsAtMostOncePerStep() {
-        governor.expireAllLeases();
-        failAll();
-        governor.round();
-        governor.report("a", 0, 1000, new NodeReport.Outcomes(100, 100, 1000, 0, 1));
-        governor.round();
-        assertThat(governor.accounts.outage()).isEqualTo(OutageState.OPEN);
-
-        governor.advance(governor.settings.outage().step());
-        assertThat(governor.round(PermitKind.RETRIES).values().stream()
-                        .mapToInt(i -> i)
-                        .sum())
-                .isEqualTo(25);
-
-        governor.report("a", 0, 1000, new NodeReport.Outcomes(100, 100, 1010, 0, 2));
-        governor.round();
-        assertThat(governor.accounts.outage()).isEqualTo(OutageState.OPEN);
-    }
-
-    @Test
-    void outageEndsWhenThereAreNoRetriesAndOthersSucceed() {
-        governor.expireAllLeases();
-        failAll();
-        governor.round();
-        List.of("a", "b", "c").forEach(node -> governor.report(node, 1, 0, 0, 0, GovernorHarness.FINE));
-        governor.round();
-        assertThat(governor.accounts.outage()).isEqualTo(OutageState.CLOSED);
     }
 
     @Test
@@ -244,89 +215,6 @@ class GovernorAccountsTest {
     }
 
     @Test
-    void oneNodeAtATimeProbesDuringAnOutage() {
-        governor.expireAllLeases();
-        failAll();
-        governor.round();
-        assertThat(governor.accounts.outage()).isEqualTo(OutageState.OPEN);
-        for (String turn : List.of("b", "c", "a", "b")) {
-            governor.advance(settings.outage().probeInterval());
-            failAll();
-            Map<String, Integer> leases = governor.round(PermitKind.RETRIES);
-            assertThat(leases).containsEntry(turn, 1);
-            assertThat(leases.values().stream().mapToInt(i -> i).sum()).isEqualTo(1);
-        }
-    }
-
-    @Test
-    void hangingProbeDoesNotDelayOtherNodes() {
-        governor.expireAllLeases();
-        failAll();
-        governor.round();
-        for (String turn : List.of("b", "c")) {
-            governor.advance(settings.outage().probeInterval());
-            governor.report("a", 1, 1000, OUTAGE);
-            governor.report("b", turn.equals("b") ? 0 : 1, 1000, OUTAGE);
-            governor.report("c", 0, 1000, OUTAGE);
-            assertThat(governor.round(PermitKind.RETRIES)).containsEntry(turn, 1);
-        }
-        governor.advance(settings.outage().probeInterval());
-        reportAll(1, 1000, OUTAGE);
-        governor.round();
-        governor.report("a", 1, 1000, OUTAGE);
-        governor.report("b", 0, 1000, OUTAGE);
-        governor.report("c", 1, 1000, OUTAGE);
-        assertThat(governor.round(PermitKind.RETRIES)).containsEntry("b", 1);
-    }
-
-    @Test
-    void everyNodeAccumulatesAStartBeforeItsTurn() {
-        governor.expireAllLeases();
-        failAll();
-        double oncePerTurn = 1e9 / settings.outage().probeInterval().toNanos();
-        assertThat(governor.nextLeases())
-                .hasSize(3)
-                .allMatch(
-                        lease -> lease.retriesPerSecond() < oncePerTurn && lease.retriesPerSecond() > oncePerTurn / 2);
-    }
-
-    @Test
-    void retryPermitsDoubleAfterAnOutage() {
-        governor.expireAllLeases();
-        failAll();
-        governor.round();
-        reportAll(0, 1000, OUTAGE);
-        governor.round();
-        int successes = 0;
-        for (int permits : List.of(2, 4, 8, 16, 32, 50, 50)) {
-            governor.advance(settings.outage().step());
-            successes++;
-            reportAll(0, 1000, new NodeReport.Outcomes(0, 20, 20, successes));
-            governor.round();
-            reportAll(0, 1000, new NodeReport.Outcomes(0, 20, 20, successes));
-            assertThat(governor.round(PermitKind.RETRIES).values().stream()
-                            .mapToInt(i -> i)
-                            .sum())
-                    .isEqualTo(permits);
-        }
-    }
-
-    @Test
-    void newGovernorTakesOverAnOutage() {
-        governor.expireAllLeases();
-        failAll();
-        governor.round();
-        governor.replaceGovernor();
-        governor.accounts.members(Set.of("a", "b", "c"), governor.now());
-        reportAll(0, 3, NodeReport.Outcomes.NONE);
-        assertThat(governor.accounts.outage()).isEqualTo(OutageState.OPEN);
-        assertThat(governor.round(PermitKind.RETRIES).values().stream()
-                        .mapToInt(i -> i)
-                        .sum())
-                .isEqualTo(1);
-    }
-
-    @Test
     void nodeRejectsLeasesOfAnEarlierGovernor() {
         governor.expireAllLeases();
         reportAll(0, 1000);
@@ -355,6 +243,15 @@ class GovernorAccountsTest {
         PermitLease lease = node.accept(new NodeLease("a", 1, 1, 1, report, 4, 0, 0.2, true, 0));
         assertThat(lease.retries()).isEqualTo(PermitShare.unpaced(1));
         assertThat(lease.grows()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 4", "1, 4", "4, 4", "8, 8"})
+    void aNodeKeepsItsFallbackWhileAnOlderGovernorHoldsBackRetries(int leased, int used) {
+        NodeLeases node = new NodeLeases("a", TestSettings.governor("fallback-permits = 4"), () -> 0);
+        long report = node.report("a", null, OUTAGE, List.of()).number();
+        PermitLease lease = node.accept(new NodeLease("a", 1, 1, 1, report, 4, leased, 25, true, 0));
+        assertThat(lease.retries()).isEqualTo(used == 4 ? PermitShare.unpaced(4) : new PermitShare(used, 25));
     }
 
     private void failAll() {

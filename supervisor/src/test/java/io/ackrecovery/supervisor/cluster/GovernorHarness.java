@@ -11,7 +11,7 @@ import java.util.Set;
 
 /** The accounts of a governor and the nodes that report to it. The test controls time and messages. */
 final class GovernorHarness {
-    static final NodeReport.Outcomes FINE = new NodeReport.Outcomes(0, 10, 0, 10);
+    static final NodeReport.Outcomes FINE = NodeReport.Outcomes.NONE;
 
     final GovernorSettings settings;
     GovernorAccounts accounts;

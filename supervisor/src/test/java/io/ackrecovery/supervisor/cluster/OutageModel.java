@@ -53,6 +53,9 @@ final class OutageModel {
     /** The longest queue of the storage in nanoseconds, which another reader would wait for. */
     long longestQueue;
 
+    /** The longest time from a failure to the next attempt of that log, in nanoseconds. */
+    long longestWait;
+
     /** Processor time of the governor in nanoseconds. */
     long governing;
 
@@ -139,11 +142,12 @@ final class OutageModel {
         final String name;
         final Deque<String> awaitingProbe = new ArrayDeque<>();
         final Map<String, Integer> failures = new TreeMap<>();
+        final Map<String, Long> failedAt = new TreeMap<>();
         final Set<String> backingOff = new TreeSet<>();
         final Deque<Runnable> awaitingWindow = new ArrayDeque<>();
         final Map<String, Integer> reading = new TreeMap<>();
         final LocalSupervision local;
-        final OutcomeGauge gauge = new OutcomeGauge(POLICY, governor.outage().window(), () -> now);
+        final OutcomeGauge gauge = new OutcomeGauge(POLICY, settings.outage().window(), () -> now);
         final NodeLeases nodeLeases;
         GovernorAccounts accounts;
         long lastProbe = Long.MIN_VALUE / 2;
@@ -201,7 +205,7 @@ final class OutageModel {
             for (String log : local.grant()) {
                 peakConcurrency = Math.max(peakConcurrency, ++atWork);
                 startsPerSecond.merge(now / 1_000_000_000, 1, Integer::sum);
-                gauge.attemptBegan(log, 1 + failures.getOrDefault(log, 0));
+                longestWait = Math.max(longestWait, now - failedAt.getOrDefault(log, now));
                 boolean out = now < outage;
                 if (out) {
                     after(20 * MILLI, () -> end(log, true));
@@ -265,7 +269,6 @@ final class OutageModel {
         }
 
         private void onStorageReturned() {
-            gauge.storageReturned();
             retryAll(awaitingProbe);
             retryAll(backingOff);
             begin();
@@ -285,6 +288,7 @@ final class OutageModel {
             int failedBefore = failures.getOrDefault(log, 0);
             if (failed) {
                 failedInOutage++;
+                failedAt.put(log, now);
                 local.failed(log);
                 gauge.attemptFailed(
                         log, 1 + failedBefore, RecoveryPhase.OPENING, new IOException(), new Verdict.Stop());

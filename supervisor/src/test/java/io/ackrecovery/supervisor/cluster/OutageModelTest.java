@@ -7,6 +7,7 @@ import io.ackrecovery.supervisor.cluster.OutageModel.Storage;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A small cluster. {@code bin/benchmark governor} simulates large ones. */
@@ -18,18 +19,26 @@ class OutageModelTest {
     private static final int STARTS = 1000;
 
     @Test
-    void governorKeepsTheCapAndAvoidsFailuresAndALoadPeak() {
+    void governorKeepsTheCapAndAvoidsALoadPeak() {
         GovernorSettings settings =
                 TestSettings.governor("max-attempts = %d, max-retries-per-second = %d".formatted(CAP, STARTS));
-        OutageModel alone =
-                new OutageModel(settings, OutageModel.Limits.OWN, BROKERS, LOGS, OUTAGE, Storage.EMPTY_LOGS).run();
         OutageModel governed =
                 new OutageModel(settings, OutageModel.Limits.GOVERNOR, BROKERS, LOGS, OUTAGE, Storage.EMPTY_LOGS).run();
         assertThat(governed.recovered).isEqualTo(BROKERS * LOGS);
         assertThat(governed.peakConcurrency).isLessThanOrEqualTo(CAP);
-        int logs = BROKERS * LOGS;
-        assertThat(governed.failedInOutage - logs).as("failed retries").isLessThan((alone.failedInOutage - logs) / 5);
         assertThat(governed.peakStarts()).isLessThanOrEqualTo(STARTS);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1000", "3, 334", "3, 1000"})
+    void withFixedLimitsARetryWaitsOnlyForItsBackoffAndAPermit(int brokers, int logs) {
+        GovernorSettings settings = TestSettings.governor("max-attempts = 64");
+        OutageModel model = new OutageModel(settings, Limits.GOVERNOR, brokers, logs, OUTAGE, Storage.EMPTY_LOGS).run();
+
+        // At least every second permit goes to the retry that has waited longest.
+        Duration forAPermit = Duration.ofSeconds(2L * brokers * logs / settings.maxRetriesPerSecond());
+        Duration backoff = TestSettings.supervisor("").pacing().backoff().max();
+        assertThat(Duration.ofNanos(model.longestWait)).isBetween(backoff, backoff.plus(forAPermit));
     }
 
     @Test

@@ -10,7 +10,6 @@ import io.ackrecovery.supervisor.status.Progress;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +29,7 @@ class OutcomeGaugeTest {
         fail("b", new IOException());
         succeed("b");
         succeed("c");
-        assertThat(gauge.read()).isEqualTo(new NodeReport.Outcomes(1, 3, 3, 2));
+        assertThat(gauge.read()).isEqualTo(new NodeReport.Outcomes(1));
     }
 
     @Test
@@ -40,48 +39,27 @@ class OutcomeGaugeTest {
     }
 
     @Test
-    void totalsKeepResultsOlderThanTheWindow() {
+    void aFailureCountsOnlyWithinTheWindow() {
+        fail("a", new IOException());
+        fail("b", new IOException());
+        now = TimeUnit.SECONDS.toNanos(5);
         fail("a", new IOException());
         now = TimeUnit.SECONDS.toNanos(11);
-        assertThat(gauge.read()).isEqualTo(new NodeReport.Outcomes(0, 0, 1, 0));
+        assertThat(gauge.read().failing()).isEqualTo(1);
     }
 
     @Test
-    void successCountsOncePerAttempt() {
-        succeed("a");
-        gauge.progressed("a", new Progress(1, 1, 9), new Progress(2, 2, 9));
-        gauge.ended("a", new Outcome.Complete("a", new Progress(9, 9, 9)), 1, Duration.ZERO);
-        assertThat(gauge.read().successes()).isEqualTo(1);
+    void aBatchThatIsOnlyHandedOverIsNoSuccess() {
+        fail("a", new IOException());
+        gauge.progressed("a", Progress.NONE, new Progress(5, 0, 9));
+        assertThat(gauge.read().failing()).isEqualTo(1);
     }
 
     @Test
     void recoveryOfAnEmptyLogIsASuccess() {
-        gauge.attemptBegan("a", 2);
-        gauge.ended("a", new Outcome.Complete("a", Progress.NONE), 2, Duration.ZERO);
-        assertThat(gauge.read().successes()).isEqualTo(1);
-    }
-
-    @Test
-    void firstAttemptsDoNotCountAsRetries() {
-        gauge.attemptBegan("a", 1);
-        gauge.attemptFailed("a", 1, RecoveryPhase.OPENING, new IOException(), new Verdict.Stop());
-        gauge.attemptBegan("b", 1);
-        gauge.progressed("b", Progress.NONE, new Progress(1, 1, 9));
-        assertThat(gauge.read()).isEqualTo(new NodeReport.Outcomes(0, 1, 0, 0));
-    }
-
-    @Test
-    void failedFirstAttemptsCountOnlyWhileRetriesFailToo() {
-        for (String id : List.of("a", "b", "c")) {
-            gauge.attemptBegan(id, 1);
-            gauge.attemptFailed(id, 1, RecoveryPhase.OPENING, new IOException(), new Verdict.Stop());
-        }
-        assertThat(gauge.read().failing()).isZero();
         fail("a", new IOException());
-        assertThat(gauge.read().failing()).isEqualTo(3);
-        succeed("d");
-        succeed("e");
-        assertThat(gauge.read().failing()).isEqualTo(1);
+        gauge.ended("a", new Outcome.Complete("a", Progress.NONE), 2, Duration.ZERO);
+        assertThat(gauge.read().failing()).isZero();
     }
 
     private void succeed(String id) {

@@ -54,8 +54,7 @@ final class SimulatedCluster {
     /** Deliberate bugs that let failing logs delay healthy ones. */
     enum Mutation {
         NONE,
-        ONE_QUEUE,
-        ONE_LIMIT
+        ONE_QUEUE
     }
 
     private record Event(long at, long order, Runnable action) implements Comparable<Event> {

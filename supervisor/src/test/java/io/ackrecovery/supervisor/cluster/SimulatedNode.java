@@ -29,8 +29,6 @@ final class SimulatedNode {
     boolean alive = true;
     boolean busy = true;
     long done;
-    private long failures;
-    private long successes;
 
     private enum Kind {
         NORMAL,
@@ -84,24 +82,17 @@ final class SimulatedNode {
         cluster.after(cluster.settings.reportInterval().toNanos(), this::tick);
     }
 
-    /** Reports each hanging log as failed, and normal logs as successful. */
+    /** Reports each hanging log as failed. */
     private NodeReport.Outcomes outcomes() {
         int failing =
                 (int) logs.values().stream().filter(log -> log.failures > 0).count();
-        return new NodeReport.Outcomes(failing, failing + (busy ? 10 : 0), failures, successes);
+        return new NodeReport.Outcomes(failing);
     }
 
     void onLease(NodeLease offered) {
         PermitLease accepted = cluster.departed.contains(name) ? null : nodeLeases.accept(offered);
         if (accepted != null) {
-            obey(
-                    cluster.mutation == SimulatedCluster.Mutation.ONE_LIMIT
-                            ? new PermitLease(
-                                    accepted.retries(),
-                                    accepted.retries(),
-                                    accepted.expiresAt(),
-                                    accepted.attemptLimit())
-                            : accepted);
+            obey(accepted);
             nodeLeases.inForce(offered);
         }
     }
@@ -213,7 +204,6 @@ final class SimulatedNode {
         }
         supervision.release(log.id);
         if (log.kind == Kind.HANGING) {
-            failures += log.retry ? 1 : 0;
             log.retry = true;
             supervision.failed(log.id);
             long pause = supervision
@@ -226,7 +216,6 @@ final class SimulatedNode {
         } else {
             logs.remove(log.id);
             done++;
-            successes += log.retry ? 1 : 0;
             supervision.succeeded(log.id, log.retry);
             if (log.kind == Kind.HEALTHY) {
                 cluster.recoveredHealthy(cluster.now - log.since);

@@ -33,7 +33,6 @@ final class TestNode {
             ack-recovery.cluster {
               port = 0, max-attempts = 12, max-retries-per-second = 1000, lease-term = 1200ms, attempt-limit = 1s, report-interval = 50ms
               restart-backoff.min = 200ms, end-timeout = 10s
-              outage { window = 5s, probe-interval = 300ms, step = 100ms }
             }
             ack-recovery.supervisor.backoff { min = 50ms, max = 200ms }
             ack-recovery.supervisor { outage.probe-interval = 100ms, stalled-after = 1h }
@@ -82,8 +81,8 @@ final class TestNode {
         FailurePolicy policy = FailurePolicy.builder()
                 .on(IOException.class, Rule.restart(), "transient")
                 .build();
-        OutcomeGauge gauge =
-                new OutcomeGauge(policy, cluster.governor().outage().window(), Ticker.system());
+        OutcomeGauge gauge = new OutcomeGauge(
+                policy, SupervisorSettings.create(config).outage().window(), Ticker.system());
         host = ActorSystem.create(
                 RecoverySupervisor.<Bookies>create(
                         (id, request, supervisor) -> recovery(id, request, supervisor),

@@ -30,13 +30,12 @@ public final class WireFigures {
                     3,
                     -123_456_789_012_345_678L,
                     123_456,
-                    true,
-                    new NodeReport.Outcomes(120, 130, 1_200, 3),
+                    new NodeReport.Outcomes(120),
                     List.of());
             ReportMessage reported =
                     new ReportMessage(report, kit.<NodeLease>createTestProbe().ref());
             NodeLease lease = new NodeLease(
-                    report.node(), 3, report.governor(), report.grant(), report.number(), 4, 4, 4.5, true, 1);
+                    report.node(), 3, report.governor(), report.grant(), report.number(), 4, 4, 4.5, false, 1);
             byte[] bytes = wire.serialize(reported).get();
             int serializer = wire.findSerializerFor(reported).identifier();
             String manifest = Serializers.manifestFor(wire.findSerializerFor(reported), reported);

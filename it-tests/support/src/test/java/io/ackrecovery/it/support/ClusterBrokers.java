@@ -32,8 +32,6 @@ public final class ClusterBrokers implements AutoCloseable {
             Map.entry("cluster.leaseTerm", "3s"),
             Map.entry("cluster.attemptLimit", "10s"),
             Map.entry("cluster.reportInterval", "100ms"),
-            Map.entry("cluster.outage.probeInterval", "1s"),
-            Map.entry("cluster.outage.step", "300ms"),
             Map.entry("broker.discovery.interval", "200ms"),
             Map.entry("broker.discovery.retryMax", "500ms"),
             Map.entry("broker.discovery.timeout", "1s"),

@@ -124,6 +124,11 @@ public record NodeEvents(List<Event> all) {
             write(outcome instanceof Outcome.Complete ? Kind.RECOVERED : Kind.VIOLATION, id);
         }
 
+        @Override
+        public void outageBegan(int failing) {
+            write(Kind.OUTAGE, "here");
+        }
+
         /** Records the calls that open and read these logs. */
         PendingAckLogs recorded(PendingAckLogs logs) {
             return (name, abandoned) -> call(name, () -> logs.open(name, abandoned))
@@ -160,9 +165,9 @@ public record NodeEvents(List<Event> all) {
             };
         }
 
-        /** Records that this process has become the governor, or that its governor has detected an outage. */
-        void governor(Kind kind) {
-            write(kind, "here");
+        /** Records that this process has become the governor. */
+        void governor() {
+            write(Kind.GOVERNOR, "here");
         }
 
         /** Records once a second how many nodes answer. */

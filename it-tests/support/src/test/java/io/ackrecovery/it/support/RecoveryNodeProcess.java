@@ -12,6 +12,7 @@ import io.ackrecovery.store.PendingAckFailurePolicy;
 import io.ackrecovery.store.PendingAckRecovery;
 import io.ackrecovery.store.RecoveryService;
 import io.ackrecovery.supervisor.RecoverySupervisor;
+import io.ackrecovery.supervisor.SupervisorSettings;
 import io.ackrecovery.supervisor.cluster.ClusterNode;
 import io.ackrecovery.supervisor.cluster.ClusterSettings;
 import io.ackrecovery.supervisor.cluster.OutcomeGauge;
@@ -66,9 +67,7 @@ public final class RecoveryNodeProcess {
             @Override
             protected void append(ILoggingEvent line) {
                 if (line.getMessage().startsWith("This node is now the recovery governor")) {
-                    events.governor(NodeEvents.Kind.GOVERNOR);
-                } else if (line.getMessage().startsWith("Cluster outage detected")) {
-                    events.governor(NodeEvents.Kind.OUTAGE);
+                    events.governor();
                 }
             }
         };
@@ -96,7 +95,9 @@ public final class RecoveryNodeProcess {
             Config config, NodeEvents.Writer events, ManagedLedgerLogs logs) {
         ClusterSettings cluster = ClusterSettings.create(config);
         events.gauge(new OutcomeGauge(
-                PendingAckFailurePolicy.standard(), cluster.governor().outage().window(), Ticker.system()));
+                PendingAckFailurePolicy.standard(),
+                SupervisorSettings.create(config).outage().window(),
+                Ticker.system()));
         return RecoveryService.of(config, events.recorded(logs))
                 .name("supervisor")
                 .observe(events.gauge(), events)
