@@ -127,6 +127,11 @@ class AuditDocumentsTest {
     }
 
     @Test
+    void refusesALongKeyAtOnce() throws IOException {
+        assertRefused(merge("{\"" + "k".repeat(14_000) + "\":0,"), "a key of more than 200 characters");
+    }
+
+    @Test
     void refusesBytesThatAreNoText() throws IOException {
         log.put("subscription", "müller");
         Files.writeString(file(), document.toString(), StandardCharsets.ISO_8859_1);

@@ -41,6 +41,9 @@ record AuditFile(Path file) {
     /** The keys of an audit are the names of its fields, about 100. Each new key is slow to parse. */
     private static final int MAX_DIFFERENT_KEYS = 10_000;
 
+    /** Far above the names of an audit's fields. Many long keys need more than linear time to parse. */
+    private static final int MAX_KEY_LENGTH = 200;
+
     private static final long MAX_SECONDS = Duration.ofDays(365).toSeconds();
     private static final double MILLIS = 1_000;
     private static final JsonMapper MAPPER = JsonMapper.builder()
@@ -102,6 +105,9 @@ record AuditFile(Path file) {
         while (!parser.getParsingContext().inRoot()) {
             JsonToken token = parser.nextToken();
             JsonStreamContext place = parser.getParsingContext();
+            if (token == JsonToken.FIELD_NAME && parser.currentName().length() > MAX_KEY_LENGTH) {
+                throw malformed("it has a key of more than " + MAX_KEY_LENGTH + " characters");
+            }
             if (token == JsonToken.FIELD_NAME && keys.add(parser.currentName()) && keys.size() > MAX_DIFFERENT_KEYS) {
                 throw malformed("it has more than " + MAX_DIFFERENT_KEYS + " different keys");
             }

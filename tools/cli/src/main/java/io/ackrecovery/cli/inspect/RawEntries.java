@@ -1,5 +1,9 @@
 package io.ackrecovery.cli.inspect;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+
 import io.ackrecovery.cli.CommandFailed;
 import io.ackrecovery.cli.TextFile;
 import io.ackrecovery.log.LogEntry;
@@ -15,6 +19,7 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Reads entries from an exported file: either lines of {@code LEDGER:ENTRY HEX}, or the output of BookKeeper's shell.
@@ -86,9 +91,24 @@ final class RawEntries {
             shellEntry = null;
             addEntry(new LogPosition(Long.parseLong(plain.group(1)), Long.parseLong(plain.group(2))), number)
                     .writeBytes(HexFormat.of().parseHex(Objects.requireNonNullElse(plain.group(3), "")));
-        } else if (!addShellBytes(line) && !addShellEntry(line, number) && firstUnknownLine.isEmpty()) {
-            firstUnknownLine = OptionalInt.of(number);
+        } else if (!addShellBytes(line) && !addShellEntry(line, number)) {
+            if (hidesEntry(line)) {
+                throw invalid("line " + number + " has entries in another encoding than the file's beginning;"
+                        + " export all of them again with one shell, or inspect each export alone");
+            }
+            if (firstUnknownLine.isEmpty()) {
+                firstUnknownLine = OptionalInt.of(number);
+            }
         }
+    }
+
+    /** ASCII that was appended to a file in UTF-16 reads as one line of other characters, like an ignored log line. */
+    private static boolean hidesEntry(String line) {
+        return line.chars().anyMatch(character -> character > 0xFF)
+                && Stream.of(UTF_16LE, UTF_16BE)
+                        .flatMap(order -> new String(line.getBytes(order), ISO_8859_1).lines())
+                        .anyMatch(ascii -> SHELL_ENTRY.matcher(ascii).find()
+                                || LIKE_PLAIN.matcher(ascii).lookingAt());
     }
 
     private boolean addShellBytes(String line) {

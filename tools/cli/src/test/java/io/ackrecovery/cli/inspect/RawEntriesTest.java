@@ -9,8 +9,10 @@ import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogPosition;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -113,6 +115,22 @@ class RawEntriesTest {
         assertThatThrownBy(() -> read("6:0 00\n" + line + "\n"))
                 .isInstanceOf(CommandFailed.class)
                 .hasMessageContaining("line 2 is neither");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16LE", "UTF-16BE"})
+    void rejectsEntriesThatWereAppendedInAnotherEncoding(Charset encoding) throws Exception {
+        String export =
+                "\uFEFF\u4f1a\u8bdd\u5df2\u5efa\u7acb\n--- Lid=1, Eid=0, EntrySize=1 ---\n" + dumped(new byte[1]);
+        Path file = Files.writeString(folder.resolve("entries"), export, encoding);
+        assertThat(RawEntries.read(file)).hasSize(1);
+
+        for (String more : List.of("--- Lid=2, Eid=0, EntrySize=1 ---\n" + dumped(new byte[1]), "2:0 00\n")) {
+            Files.writeString(file, export, encoding);
+            Files.writeString(file, more.length() % 2 == 0 ? more : more + "\n", StandardOpenOption.APPEND);
+
+            assertThatThrownBy(() -> RawEntries.read(file)).hasMessageContaining("entries in another encoding");
+        }
     }
 
     @Test
