@@ -1,12 +1,9 @@
 package io.ackrecovery.pulsar.checkpoint;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.ackrecovery.supervisor.settings.SettingsBinder;
 import io.ackrecovery.supervisor.settings.SettingsBinder.Bounds;
 import io.ackrecovery.supervisor.settings.SettingsBinder.Section;
 import java.time.Duration;
-import java.util.Map;
 
 /** The settings of {@link CheckpointSchedule}, explained in {@code reference.conf}. */
 @Section("ack-recovery.checkpoint")
@@ -33,19 +30,6 @@ public record CheckpointSettings(
                 maxHold,
                 maxRate,
                 timeout);
-    }
-
-    /**
-     * Turns on {@code for-size} if other settings ask for it, unless its own switch is set.
-     *
-     * @param given the operator's settings, without defaults
-     */
-    public static Config withImplied(Config given) {
-        String section = "ack-recovery.checkpoint.";
-        // With the value false, it overrides what is implied here.
-        boolean isEnabledGiven = given.hasPath(section + "enabled");
-        boolean hasThreshold = given.hasPath(section + "min-entries") || given.hasPath(section + "max-rate");
-        return given.withFallback(ConfigFactory.parseMap(Map.of(section + "for-size", isEnabledGiven || hasThreshold)));
     }
 
     boolean isAnyOn() {

@@ -124,8 +124,7 @@ public record BrokerSettings(
         boolean clientAsksSooner = speculativeAfter.compareTo(MIN_SLOW_READ_AFTER) >= 0
                 && speculativeAfter.compareTo(defaults.getDuration(SLOW_READ_AFTER)) < 0;
         Map<String, ?> implied = clientAsksSooner ? Map.of(SLOW_READ_AFTER, speculativeAfter) : Map.of();
-        Config config = CheckpointSettings.withImplied(given)
-                .withFallback(ConfigFactory.parseMap(implied))
+        Config config = given.withFallback(ConfigFactory.parseMap(implied))
                 .withFallback(
                         ConfigFactory.parseMap(batchReads ? Map.of() : Map.of("ack-recovery.log.batch-reads", false)))
                 .withFallback(ConfigFactory.parseResources(BrokerSettings.class, "embedded.conf"))

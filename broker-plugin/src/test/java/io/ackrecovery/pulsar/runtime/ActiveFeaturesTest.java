@@ -49,14 +49,12 @@ class ActiveFeaturesTest {
             Interval=2s | after-seek
             MinEntries= | after-seek
             ForSize=true | for-size,after-seek
-            MinEntries=500 | for-size,after-seek
-            MaxRate=500 | for-size,after-seek
-            MinEntries=500 ForSize=false | after-seek
-            Enabled=true | for-size,after-seek
-            Enabled=true ForSize=false | after-seek
-            Enabled=false MinEntries=500 | none
+            MinEntries=500 | after-seek
+            MaxRate=500 | after-seek
+            Enabled=true | after-seek
+            Enabled=false ForSize=true | none
             """)
-    void optionalCheckpointsAreOnIfTheConfigurationAsksForThem(String settings, String kinds) {
+    void onlyItsOwnSettingTurnsOnAnOptionalCheckpoint(String settings, String kinds) {
         String features = "";
         for (String setting : settings.split(" ", -1)) {
             String[] parts = setting.split("=", -1);

@@ -45,8 +45,6 @@ final class BenchmarkBroker implements AutoCloseable {
             conf.setManagedLedgerMaxEntriesPerLedger(new ServiceConfiguration().getManagedLedgerMaxEntriesPerLedger());
             BrokerCluster.keepMessages(conf);
             conf.setNumTransactionReplayThreadPoolSize(replayThreads);
-            // Every round must replay the same log.
-            conf.getProperties().setProperty("ackRecoveryCheckpointForSize", "false");
             if (!setting.isEmpty()) {
                 conf.getProperties().setProperty(setting.split("=")[0], setting.split("=")[1]);
             }

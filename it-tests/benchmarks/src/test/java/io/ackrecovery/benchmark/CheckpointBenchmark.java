@@ -112,7 +112,7 @@ final class CheckpointBenchmark {
     private static RunningBroker run(BrokerCluster cluster, String provider, boolean checkpoints) throws Exception {
         return cluster.run(provider, conf -> {
             conf.setManagedLedgerMaxEntriesPerLedger(ENTRIES_PER_LEDGER);
-            conf.getProperties().setProperty("ackRecoveryCheckpointEnabled", Boolean.toString(checkpoints));
+            conf.getProperties().setProperty("ackRecoveryCheckpointForSize", Boolean.toString(checkpoints));
         });
     }
 

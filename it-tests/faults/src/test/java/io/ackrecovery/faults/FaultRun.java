@@ -55,7 +55,7 @@ public final class FaultRun {
             "managedLedgerMinLedgerRolloverTimeMinutes=0",
             "numTransactionReplayThreadPoolSize=1",
             StalledWrites.FEW_REQUESTS,
-            "ackRecoveryCheckpointEnabled=true",
+            "ackRecoveryCheckpointForSize=true",
             "ackRecoveryCheckpointMinEntries=200",
             "ackRecoveryCheckpointInterval=2s");
 

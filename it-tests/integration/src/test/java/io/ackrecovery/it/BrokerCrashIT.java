@@ -105,6 +105,7 @@ class BrokerCrashIT {
                 FreePort.take(),
                 List.of(
                         "transactionPendingAckStoreProviderClassName=" + BrokerCluster.OURS,
+                        "ackRecoveryCheckpointForSize=true",
                         "ackRecoveryCheckpointMinEntries=100",
                         "ackRecoveryCheckpointInterval=200ms",
                         "ackRecoveryCheckpointMaxHold=1s",

@@ -79,6 +79,7 @@ class CheckpointEquivalenceIT {
         cluster = new BrokerCluster();
         broker = cluster.start(BrokerCluster.STOCK, conf -> {
             BrokerCluster.keepMessages(conf);
+            conf.getProperties().setProperty("ackRecoveryCheckpointForSize", "true");
             conf.getProperties().setProperty("ackRecoveryCheckpointMinEntries", "" + 20 * MIN_IDLE_ENTRIES);
             conf.getProperties().setProperty("ackRecoveryCheckpointInterval", "100ms");
             conf.getProperties().setProperty("ackRecoveryCheckpointMaxHold", "1s");

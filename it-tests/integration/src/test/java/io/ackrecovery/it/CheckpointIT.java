@@ -127,6 +127,7 @@ class CheckpointIT {
         List<String> all = new ArrayList<>(settings);
         all.addAll(List.of(
                 "transactionPendingAckStoreProviderClassName=" + BrokerCluster.OURS,
+                "ackRecoveryCheckpointForSize=true",
                 "ackRecoveryCheckpointMinEntries=2000",
                 "ackRecoveryCheckpointMaxHold=1s",
                 "acknowledgmentAtBatchIndexLevelEnabled=true",

@@ -48,6 +48,7 @@ class AcknowledgementsIT {
             BrokerCluster.keepMessages(conf);
             conf.setManagedLedgerMaxEntriesPerLedger(new ServiceConfiguration().getManagedLedgerMaxEntriesPerLedger());
             conf.setManagedLedgerCursorPositionFlushSeconds(1);
+            conf.getProperties().setProperty("ackRecoveryCheckpointForSize", "true");
             conf.getProperties().setProperty("ackRecoveryCheckpointMinEntries", "" + 20 * MIN_IDLE_ENTRIES);
             conf.getProperties().setProperty("ackRecoveryCheckpointInterval", "200ms");
             conf.getProperties().setProperty("ackRecoveryCheckpointMaxHold", "1s");

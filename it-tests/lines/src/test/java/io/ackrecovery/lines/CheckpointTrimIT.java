@@ -41,6 +41,7 @@ class CheckpointTrimIT {
             conf.setManagedLedgerDefaultMarkDeleteRateLimit(0);
             conf.setTransactionPendingAckLogIndexMinLag(INDEX_LAG);
             if (!seeks) {
+                conf.getProperties().setProperty("ackRecoveryCheckpointForSize", "true");
                 conf.getProperties().setProperty("ackRecoveryCheckpointMinEntries", "" + 20 * HISTORY);
             }
         })) {

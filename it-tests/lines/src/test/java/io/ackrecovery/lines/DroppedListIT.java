@@ -37,7 +37,7 @@ class DroppedListIT {
             throws Exception {
         try (RunningBroker broker = cluster.run(provider, conf -> {
             BrokerCluster.keepMessages(conf);
-            conf.getProperties().setProperty("ackRecoveryCheckpointEnabled", "true");
+            conf.getProperties().setProperty("ackRecoveryCheckpointForSize", "true");
             // Leaves the log as a crash right after the seek does.
             conf.getProperties().setProperty("ackRecoveryCheckpointAfterSeek", "false");
         })) {
