@@ -233,13 +233,10 @@ final class Replay {
         suspectEntry.attemptFailed(progressed);
     }
 
-    /**
-     * There is evidence that one entry is unreadable. Reads the whole range of the failed read one entry at a time, so that only
-     * that entry is reported as lost.
-     */
+    /** There is evidence that the next entry is unreadable. Reads it alone from now on, so that only it is reported as lost. */
     void onEvidence(String evidence) {
         suspectEntry.onEvidence(evidence);
-        extendSingleReads(suspectEntry.requestedUntil());
+        extendSingleReads(next.next());
     }
 
     private void extendSingleReads(LogPosition position) {

@@ -19,7 +19,13 @@ final class SuspectEntry {
     private int failuresAtLastCheck;
     private String evidence;
     private boolean readFailed;
-    private boolean searching;
+
+    /** The failed read about whose first entry evidence was requested last, from its second entry on. */
+    private LogPosition uncheckedFrom = LogPosition.EARLIEST;
+
+    private LogPosition uncheckedUntil = LogPosition.EARLIEST;
+    private LogPosition searchesUntil = LogPosition.EARLIEST;
+    private LogPosition nextSearchUntil = LogPosition.EARLIEST;
 
     SuspectEntry(int suspectAfter) {
         this.suspectAfter = suspectAfter;
@@ -27,7 +33,8 @@ final class SuspectEntry {
 
     void beginAttempt() {
         evidence = null;
-        searching = false;
+        searchesUntil = nextSearchUntil;
+        nextSearchUntil = LogPosition.EARLIEST;
         readFailed = false;
     }
 
@@ -45,27 +52,31 @@ final class SuspectEntry {
         return failures - failuresAtLastCheck;
     }
 
-    /** The end of the last failed read; any entry before it may be the unreadable one. */
-    LogPosition requestedUntil() {
-        return new LogPosition(suspect.ledgerId(), suspect.entryId() + requested);
-    }
-
     void onEvidence(String found) {
         evidence = found;
+        onChecked();
     }
 
     /** There is no evidence; the next request follows after {@code suspect-after} more failed attempts. */
     void onNoEvidence() {
         failuresAtLastCheck = failures;
-        searching = true;
+        onChecked();
+    }
+
+    private void onChecked() {
+        LogPosition requestedUntil = new LogPosition(suspect.ledgerId(), suspect.entryId() + requested);
+        uncheckedFrom = suspect.next();
+        uncheckedUntil = requestedUntil.isAfter(uncheckedUntil) ? requestedUntil : uncheckedUntil;
+        searchesUntil = uncheckedFrom.isAfter(searchesUntil) ? uncheckedFrom : searchesUntil;
     }
 
     /**
-     * Without evidence against the first entry of the failed read, a later one may be unreadable. The current attempt
-     * then reads the entries before this position one at a time. Later attempts do not, so an outage ends at full speed.
+     * The current attempt reads the entries before this position one at a time. After a request for evidence, that is
+     * only the first entry of the failed read, so a log that has healed goes on in batches. If the rest of that read
+     * fails again, one of its entries may be unreadable, and the next attempt searches for it.
      */
     LogPosition searchesUntil() {
-        return searching ? requestedUntil() : LogPosition.EARLIEST;
+        return searchesUntil;
     }
 
     /** A read that was never sent neither counts nor resets the count. */
@@ -92,6 +103,10 @@ final class SuspectEntry {
         failures++;
         suspect = from;
         requested = entries;
+        if (entries > 1 && !uncheckedFrom.isAfter(from) && uncheckedUntil.isAfter(from)) {
+            nextSearchUntil = uncheckedUntil;
+            uncheckedUntil = LogPosition.EARLIEST;
+        }
         if (evidence == null || entries != 1 || failuresSinceLastCheck() <= suspectAfter) {
             return failure;
         }

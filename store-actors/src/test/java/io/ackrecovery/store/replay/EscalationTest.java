@@ -157,12 +157,41 @@ class EscalationTest {
     }
 
     @Test
-    void searchesTheFailedRangeIfItsFirstEntryIsIntact() {
+    void searchesTheFailedRangeIfItsFirstEntryIsIntactAndTheRestFailsAgain() {
+        store.logs.on(LOG, Call.READ, 1, OUT).on(LOG, Call.READ, 2, OUT).on(LOG, Call.READ, 4, OUT);
+
+        begin(4);
+
+        assertThat(store.target.batchSizes()).containsExactly(1, 1, 1, 3, 3);
+    }
+
+    @Test
+    void readsWholeBatchesAfterAnOutageThatEndsAtTheCheckOfItsFirstEntry() {
         store.logs.on(LOG, Call.READ, 1, OUT).on(LOG, Call.READ, 2, OUT);
 
         begin(3);
 
-        assertThat(store.target.batchSizes()).containsExactly(1, 1, 1, 3, 3);
+        assertThat(store.target.batchSizes()).containsExactly(1, 3, 3, 2);
+    }
+
+    @Test
+    void readsWholeBatchesAfterAnEntryWithEvidenceHasHealed() {
+        makeUnreadable(0);
+        begin(4);
+        store.logs.repair(LOG);
+
+        begin(1);
+
+        assertThat(store.target.batchSizes()).containsExactly(1, 3, 3, 2);
+    }
+
+    @Test
+    void doesNotSearchAfterAFailureBeyondTheCheckedRange() {
+        store.logs.on(LOG, Call.READ, 1, OUT).on(LOG, Call.READ, 2, OUT).on(LOG, Call.READ, 5, OUT);
+
+        begin(4);
+
+        assertThat(store.target.batchSizes()).containsExactly(1, 3, 3, 2);
     }
 
     @Test
