@@ -7,6 +7,7 @@ import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
+import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Listing;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +32,13 @@ record LastLedgerCheck(
 
     private static final Logger LOG = LoggerFactory.getLogger(LastLedgerCheck.class);
 
+    /**
+     * @param ledgers as listed
+     * @param last the metadata of the last ledger, if that was checked and exists
+     * @param missing the last ledger, if it is missing and cannot be told from an unused one
+     */
+    record Checked(List<Ledger> ledgers, @Nullable LedgerMetadata last, Optional<Long> missing) {}
+
     LastLedgerCheck(StoredMetadata stored) {
         this(stored, Set.of());
     }
@@ -43,31 +52,43 @@ record LastLedgerCheck(
      * still needed. Returns its id if it is missing, and cannot be told from an unused one.
      */
     CompletableFuture<Optional<Long>> check(String log, Set<Long> abandoned) {
-        return stored.listing(log).thenCompose(listing -> {
-            List<Ledger> ledgers = listing.ledgers();
+        return check(log, abandoned, Optional.empty()).thenApply(Checked::missing);
+    }
+
+    /** @param likelyLast is read together with the list, which saves a round trip if it is the last ledger */
+    CompletableFuture<Checked> check(String log, Set<Long> abandoned, Optional<Long> likelyLast) {
+        CompletableFuture<Listing> listed = stored.listing(log);
+        Optional<CompletableFuture<Optional<LedgerMetadata>>> ofLikely = likelyLast.map(this::metadata);
+        return listed.thenApply(Listing::ledgers).thenCompose(ledgers -> {
             Ledger last = ledgers.isEmpty() ? null : ledgers.get(ledgers.size() - 1);
-            return last == null
-                            || abandoned.contains(last.id())
-                            || last.offloaded().isPresent()
-                    ? CompletableFuture.completedFuture(Optional.empty())
-                    : checkExists(log, last);
+            if (last == null
+                    || abandoned.contains(last.id())
+                    || last.offloaded().isPresent()) {
+                return CompletableFuture.completedFuture(new Checked(ledgers, null, Optional.empty()));
+            }
+            return ofLikely.filter(read -> likelyLast.equals(Optional.of(last.id())))
+                    .orElseGet(() -> metadata(last.id()))
+                    .thenCompose(found -> checkExisting(log, last, found)
+                            .thenApply(passed -> new Checked(ledgers, found.orElse(null), Optional.empty())))
+                    .exceptionallyCompose(failure -> FailureClassifier.kindOf(failure) == FailureKind.LEDGER_LOST
+                            ? checkNotNeeded(log, last, failure).thenApply(id -> new Checked(ledgers, null, id))
+                            : CompletableFuture.failedFuture(failure));
         });
     }
 
-    private CompletableFuture<Optional<Long>> checkExists(String log, Ledger ledger) {
-        CompletableFuture<LedgerMetadata> found;
+    /** Empty with a mock of BookKeeper, as in Pulsar's own tests. */
+    private CompletableFuture<Optional<LedgerMetadata>> metadata(long ledger) {
         try {
-            found = stored.client().getLedgerMetadata(ledger.id());
+            return stored.client().getLedgerMetadata(ledger).thenApply(Optional::of);
         } catch (NullPointerException | UnsupportedOperationException unsupported) {
-            // A mock of BookKeeper, as in Pulsar's own tests: skip the check.
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        return found.thenCompose(
+    }
+
+    private CompletableFuture<Void> checkExisting(String log, Ledger ledger, Optional<LedgerMetadata> found) {
+        return found.map(
                         metadata -> checkPassword(log, ledger, metadata).thenCompose(right -> ifExists.apply(metadata)))
-                .thenApply(exists -> Optional.<Long>empty())
-                .exceptionallyCompose(failure -> FailureClassifier.kindOf(failure) == FailureKind.LEDGER_LOST
-                        ? checkNotNeeded(log, ledger, failure)
-                        : CompletableFuture.failedFuture(failure));
+                .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
     /** BookKeeper reports a wrong password with the code of a failed authentication, which can be transient. */

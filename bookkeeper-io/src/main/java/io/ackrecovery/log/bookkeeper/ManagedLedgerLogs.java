@@ -8,10 +8,10 @@ import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.PendingAckLogs;
 import io.ackrecovery.log.bookkeeper.ReadOnlyLogs.Rest;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -103,6 +103,7 @@ public final class ManagedLedgerLogs implements PendingAckLogs {
                 name,
                 ledgersToSkip,
                 Set.of(),
+                Optional.empty(),
                 ANY_LEDGER,
                 () -> true,
                 parts -> ManagedLedgerLog.owning(parts, ledgersToSkip));
@@ -142,7 +143,18 @@ public final class ManagedLedgerLogs implements PendingAckLogs {
             Set<Long> knownLost,
             Function<LedgerMetadata, CompletableFuture<Void>> lastLedger,
             BooleanSupplier mayOpen) {
-        return open(name, Set.copyOf(abandoned), knownLost, lastLedger, mayOpen, parts -> parts);
+        return openParts(name, abandoned, knownLost, Optional.empty(), lastLedger, mayOpen);
+    }
+
+    /** @param likelyLast the last ledger in an earlier list. Saves a round trip if it still is, and has no other effect */
+    public CompletableFuture<LogParts> openParts(
+            String name,
+            Set<Long> abandoned,
+            Set<Long> knownLost,
+            Optional<Long> likelyLast,
+            Function<LedgerMetadata, CompletableFuture<Void>> lastLedger,
+            BooleanSupplier mayOpen) {
+        return open(name, Set.copyOf(abandoned), knownLost, likelyLast, lastLedger, mayOpen, parts -> parts);
     }
 
     /**
@@ -182,24 +194,21 @@ public final class ManagedLedgerLogs implements PendingAckLogs {
             String name,
             Set<Long> abandoned,
             Set<Long> knownLost,
+            Optional<Long> likelyLast,
             Function<LedgerMetadata, CompletableFuture<Void>> lastLedger,
             BooleanSupplier mayOpen,
             Function<LogParts, T> convert) {
-        AtomicReference<LedgerMetadata> last = new AtomicReference<>();
-        Function<LedgerMetadata, CompletableFuture<Void>> noted = found -> {
-            last.set(found);
-            return lastLedger.apply(found);
-        };
         CompletableFuture<T> opened = Stages.call(() -> CompletableFuture.completedFuture(config(name)))
                 .thenCompose(config -> new LastLedgerCheck(
-                                new StoredMetadata(factory.getMetaStore(), client, config), knownLost, noted)
-                        .check(name, abandoned)
-                        .thenCompose(missing -> {
+                                new StoredMetadata(factory.getMetaStore(), client, config), knownLost, lastLedger)
+                        .check(name, abandoned, likelyLast)
+                        .thenCompose(checked -> {
                             if (!mayOpen.getAsBoolean()) {
                                 return CompletableFuture.failedFuture(superseded(name));
                             }
-                            missing.ifPresent(ledger -> MissingLedgers.remember(factory.getMetaStore(), name, ledger));
-                            return openManagedLedger(name, config, last.get());
+                            checked.missing()
+                                    .ifPresent(ledger -> MissingLedgers.remember(factory.getMetaStore(), name, ledger));
+                            return openManagedLedger(name, config, checked.last());
                         }))
                 .thenCompose(managedLedger -> openCursor(managedLedger, convert))
                 .exceptionallyCompose(failure -> checkBadVersion(name, failure));

@@ -38,6 +38,36 @@ class LastLedgerCheckTest {
     }
 
     @Test
+    void anOutdatedGuessHidesNoLoss() throws Exception {
+        List<LogPosition> written = logs.write("guessed-gone", 2, 3);
+        logs.client.deleteLedger(written.get(5).ledgerId());
+
+        for (LogPosition guess : List.of(written.get(0), written.get(5))) {
+            assertThatThrownBy(() -> checkGuessing("guessed-gone", guess.ledgerId()))
+                    .hasCauseInstanceOf(LedgerLost.class)
+                    .hasMessageContaining("ledger " + written.get(5).ledgerId());
+        }
+    }
+
+    @Test
+    void aGuessThatNoLongerExistsIsNoLoss() throws Exception {
+        List<LogPosition> written = logs.write("guessed", 2, 3);
+        logs.client.deleteLedger(written.get(0).ledgerId());
+
+        LastLedgerCheck.Checked checked =
+                checkGuessing("guessed", written.get(0).ledgerId());
+
+        assertThat(checked.last().getLedgerId()).isEqualTo(written.get(5).ledgerId());
+        assertThat(checked.missing()).isEmpty();
+    }
+
+    private static LastLedgerCheck.Checked checkGuessing(String log, long last) {
+        return new LastLedgerCheck(new StoredMetadata(logs.factory.getMetaStore(), logs.client, logs.config()))
+                .check(log, Set.of(), Optional.of(last))
+                .join();
+    }
+
+    @Test
     void namesTheCookiesOfBookiesThatDoNotAnswer() throws Exception {
         logs.writer("retired");
         long empty = StoredMetadata.listed(logs.factory.getMetaStore(), "retired")

@@ -40,9 +40,24 @@ import org.apache.pulsar.common.naming.TopicName;
  * @param logTopic the log's name as a topic name, as Pulsar's policies see it
  * @param name the name of the managed ledger
  * @param known the configuration, if the log was found to exist
+ * @param lastLedger the answer to {@link #listAhead}, which may be outdated
  */
 public record TopicLog(
-        BrokerService broker, TopicName topic, TopicName logTopic, String name, Optional<ManagedLedgerConfig> known) {
+        BrokerService broker,
+        TopicName topic,
+        TopicName logTopic,
+        String name,
+        Optional<ManagedLedgerConfig> known,
+        CompletableFuture<Optional<Long>> lastLedger) {
+
+    TopicLog(
+            BrokerService broker,
+            TopicName topic,
+            TopicName logTopic,
+            String name,
+            Optional<ManagedLedgerConfig> known) {
+        this(broker, topic, logTopic, name, known, CompletableFuture.completedFuture(Optional.empty()));
+    }
 
     public static TopicLog of(BrokerService broker, String topic, String subscription) {
         String log = MLPendingAckStore.getTransactionPendingAckStoreSuffix(topic, subscription);
@@ -78,6 +93,21 @@ public record TopicLog(
                         .thenApply(exists -> exists ? Optional.of(openedWith(config)) : Optional.empty()));
     }
 
+    /** The same log, whose ledgers are now being listed. Call this only while the load waits for something else. */
+    public TopicLog listAhead() {
+        CompletableFuture<Optional<Long>> last = Stages.call(this::ledgers)
+                .thenCompose(found -> found.orElseThrow().stored().ledgers(name))
+                .thenApply(all -> Optional.of(all.get(all.size() - 1).id()))
+                // The check of the last ledger reports what matters.
+                .exceptionally(unknown -> Optional.empty());
+        return new TopicLog(broker, topic, logTopic, name, known, last);
+    }
+
+    /** Empty unless {@link #listAhead} has its answer. */
+    public Optional<Long> likelyLastLedger() {
+        return lastLedger.getNow(Optional.empty());
+    }
+
     /**
      * Whether a replay would find no acknowledgement, as usual if the subscription has been idle. False in case of doubt.
      *
@@ -103,9 +133,8 @@ public record TopicLog(
 
     /** False if an emptied bookie denies the open ledger, which can then look shorter than it is. */
     private CompletableFuture<Boolean> hasTrustedEnd(Ledgers ledgers) {
-        StoredMetadata stored =
-                new StoredMetadata(ledgers.factory().getMetaStore(), ledgers.client(), ledgers.config());
-        return stored.ledgers(name)
+        return ledgers.stored()
+                .ledgers(name)
                 .thenCompose(all -> ledgers.client()
                         .getLedgerMetadata(all.get(all.size() - 1).id()))
                 .thenCompose(new LastLedgerRecovery(ledgers.client(), name)::examine)
@@ -165,8 +194,12 @@ public record TopicLog(
     /** What is needed to open the log's ledgers. */
     private record Ledgers(ManagedLedgerFactoryImpl factory, BookKeeper client, ManagedLedgerConfig config) {
 
+        StoredMetadata stored() {
+            return new StoredMetadata(factory.getMetaStore(), client, config);
+        }
+
         ReadOnlyLogs readOnly(BatchReads batches, StoredLosses losses) {
-            StoredMetadata stored = new StoredMetadata(factory.getMetaStore(), client, config);
+            StoredMetadata stored = stored();
             return new ReadOnlyLogs(stored, batches, new BufferSnapshots(stored), losses);
         }
     }

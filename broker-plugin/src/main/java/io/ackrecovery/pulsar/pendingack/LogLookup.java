@@ -87,7 +87,9 @@ final class LogLookup {
     private static CompletableFuture<Optional<Found>> ifNeeded(
             TopicLog log, LiveSubscription live, BrokerSupervision recovery, boolean mayStayClosed) {
         boolean hasStoredAll = mayStayClosed && live.hasStoredAll();
-        return findClaim(live, log, recovery).thenCompose(claim -> {
+        CompletableFuture<Claim> claimed = findClaim(live, log, recovery);
+        TopicLog listed = mayStayClosed || claimed.isDone() ? log : log.listAhead();
+        return claimed.thenCompose(claim -> {
             CompletableFuture<Boolean> needed;
             if (claim.isShared()) {
                 needed = OwnRecords.mayExist(live, log, recovery);
@@ -97,7 +99,7 @@ final class LogLookup {
             } else {
                 needed = CompletableFuture.completedFuture(true);
             }
-            Found found = new Found(log, claim instanceof LogClaims.NoNamesake);
+            Found found = new Found(listed, claim instanceof LogClaims.NoNamesake);
             return needed.thenApply(isNeeded -> isNeeded ? Optional.of(found) : Optional.empty());
         });
     }

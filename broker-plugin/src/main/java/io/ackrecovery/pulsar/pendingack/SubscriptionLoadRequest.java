@@ -143,7 +143,12 @@ final class SubscriptionLoadRequest implements LoadRequest {
                 ofTopic,
                 config -> LogClaims.claim(subscription.subscription(), config),
                 (logs, client) -> abandoned -> logs.openParts(
-                                log(), abandoned, approved.ledgers(), last -> recoverEnd(client, last), this::awaitsLog)
+                                log(),
+                                abandoned,
+                                approved.ledgers(),
+                                found.likelyLastLedger(),
+                                last -> recoverEnd(client, last),
+                                this::awaitsLog)
                         .thenApply(OpenPendingAckLog::new));
     }
 

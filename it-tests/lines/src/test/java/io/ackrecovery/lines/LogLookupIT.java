@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Interception;
+import io.ackrecovery.it.support.MetadataReads;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SharedCluster;
 import io.ackrecovery.it.support.SubscriptionLogs;
 import io.ackrecovery.it.support.TransactionClient;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -83,6 +85,48 @@ class LogLookupIT {
 
             assertLoaded(broker, topic);
             assertThat(lookups).hasValue(1);
+            TransactionClient.commit(open);
+        }
+    }
+
+    @Test
+    void theChecksBeforeAnOpenRunTogether(BrokerCluster cluster) throws Exception {
+        String topic = "persistent://public/default/lookup-together";
+        try (RunningBroker broker = cluster.run(BrokerCluster.OURS)) {
+            Transaction open = acknowledgeAndUnload(broker, topic);
+            assertLoaded(broker, topic);
+            List<Long> ledgers = broker.ledgersOfLog(topic);
+            long last = ledgers.get(ledgers.size() - 1);
+            String log = SubscriptionLogs.name(topic);
+            long opens = broker.tap().createdForEntries(log);
+            int lookups = broker.tap().lookups(last);
+            CompletableFuture<Void> namesakes = new CompletableFuture<>();
+            CompletableFuture<Void> secondList = new CompletableFuture<>();
+            AtomicInteger lists = new AtomicInteger();
+            MetadataReads reads = MetadataReads.of(broker.broker());
+            reads.gate(path -> path.endsWith("/lookup/together-sub")
+                    ? namesakes
+                    : path.endsWith(log) && lists.incrementAndGet() == 2 ? secondList : null);
+
+            broker.loaded(topic)
+                    .unloadSubscription(TransactionClient.SUBSCRIPTION)
+                    .get();
+            Pause.until(() -> lists.get() == 1);
+            // The answers come in order.
+            broker.broker()
+                    .getDefaultManagedLedgerFactory()
+                    .getManagedLedgerPropertiesAsync("none")
+                    .get();
+            namesakes.complete(null);
+            Pause.until(() -> lists.get() == 2 && broker.tap().lookups(last) > lookups);
+            assertThat(broker.tap().createdForEntries(log)).isEqualTo(opens);
+            secondList.complete(null);
+
+            try (Consumer<Integer> consumer = broker.client().subscribe(topic)) {
+                assertThat(broker.client().deliveredBeforeNext(consumer))
+                        .contains(1)
+                        .doesNotContain(0);
+            }
             TransactionClient.commit(open);
         }
     }
