@@ -2,10 +2,15 @@ package io.ackrecovery.log.bookkeeper;
 
 import com.google.common.collect.MapMaker;
 import io.ackrecovery.log.internal.Timing;
+import io.ackrecovery.log.internal.bookie.EntrySource;
 import io.ackrecovery.log.internal.budget.ReadBudget;
+import io.ackrecovery.log.internal.loss.RegisteredBookies;
+import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,6 +25,7 @@ import org.apache.bookkeeper.conf.ClientConfiguration;
 import org.apache.bookkeeper.net.BookieId;
 import org.apache.bookkeeper.proto.BookieProtocol;
 import org.apache.bookkeeper.proto.BookkeeperInternalCallbacks.BatchedReadEntryCallback;
+import org.apache.pulsar.metadata.bookkeeper.AbstractMetadataDriver;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +45,9 @@ public final class BatchReads implements AutoCloseable {
 
     private static final Duration DEFAULT_HEDGE_AFTER = Duration.ofMillis(500);
 
+    /** Fewer entries are not worth a probe, or the creation of a client. */
+    private static final int MIN_ENTRIES = 5;
+
     private final ReadSettings settings;
     private final Timing timing;
     private final ReadBudget budget;
@@ -53,13 +62,16 @@ public final class BatchReads implements AutoCloseable {
     /** Of {@link #client}, which is never replaced; null until it is first needed. */
     private volatile Protocol protocol;
 
+    /** From {@link #prepare} to {@link #close}. */
+    private volatile boolean renewsProbes;
+
     /** Each lookup in a client's configuration parses text. */
     private record Protocol(boolean allowsBatches, int maxFrameBytes) {}
 
     /**
      * @param connect creates the client for batch reads. Use this client for nothing else: a bookie older than 4.17
-     *     fails all requests on the connection of its probe. Called for the first long ledger; {@link #close()} closes
-     *     the client
+     *     fails all requests on the connection of its probe. Called by {@link #prepare}, or for the first ledger;
+     *     {@link #close()} closes the client
      */
     public BatchReads(ReadSettings settings, Supplier<? extends CompletionStage<BookKeeper>> connect) {
         this(settings, Optional.empty(), properties -> connect.get());
@@ -89,7 +101,10 @@ public final class BatchReads implements AutoCloseable {
         client = new LazyClient(() -> connect.apply(Map.of()));
     }
 
-    /** For a process that only reads: one client for everything. Does not need to be closed. */
+    /**
+     * For a process that only reads: one client for everything. Only ledgers with more than 100 entries are read in
+     * batches. Does not need to be closed.
+     */
     public static BatchReads through(BookKeeper client, ReadSettings settings) {
         return new BatchReads(settings, () -> CompletableFuture.completedFuture(client));
     }
@@ -100,6 +115,31 @@ public final class BatchReads implements AutoCloseable {
      */
     public static BatchReads none() {
         return new BatchReads(new ReadSettings(false, ReadSettings.DEFAULT.batchTimeout()), CompletableFuture::new);
+    }
+
+    /**
+     * Creates the client and probes the running bookies, so that the first log is read in batches too. Until {@link
+     * #close}, the probe of a bookie that has answered is repeated instead of expiring. Never fails, and nothing needs to
+     * wait for it: what it does not achieve is tried again for the first ledger.
+     */
+    public CompletableFuture<Void> prepare() {
+        if (!settings.batches()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        renewsProbes = true;
+        return client.get()
+                .thenCompose(batchClient -> protocol(batchClient).allowsBatches()
+                        ? RegisteredBookies.running(batchClient).thenCompose(running -> probeAll(batchClient, running))
+                        : CompletableFuture.completedFuture(null))
+                .exceptionally(failure -> {
+                    LOG.debug("Cannot prepare batch reads", failure);
+                    return null;
+                });
+    }
+
+    private CompletableFuture<Void> probeAll(BookKeeper batchClient, Set<BookieId> running) {
+        return CompletableFuture.allOf(
+                running.stream().map(bookie -> probe(batchClient, bookie)).toArray(CompletableFuture[]::new));
     }
 
     Timing timing() {
@@ -120,17 +160,19 @@ public final class BatchReads implements AutoCloseable {
      *
      * @param owner the client of the ledger's log, which may use another BookKeeper cluster
      */
-    CompletableFuture<Optional<BookKeeper>> clientFor(long ledger, LedgerMetadata metadata, BookKeeper owner) {
-        if (!settings.batches()) {
+    CompletableFuture<Optional<BookKeeper>> clientFor(Ledger ledger, LedgerMetadata metadata, BookKeeper owner) {
+        if (!settings.batches() || ledger.entries() < MIN_ENTRIES) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
+        // The probe of an old bookie fails the other requests of its client. A short ledger is not worth that.
+        boolean isLong = ledger.entries() > EntrySource.MAX_SINGLE_READS;
         return client.get()
-                .thenCompose(batchClient -> (protocol(batchClient).allowsBatches()
-                                ? isSameCluster(batchClient, owner, ledger, metadata)
+                .thenCompose(batchClient -> (protocol(batchClient).allowsBatches() && (isLong || batchClient != owner)
+                                ? isSameCluster(batchClient, owner, ledger.id(), metadata)
                                 : CompletableFuture.completedFuture(false))
                         .thenApply(same -> same ? Optional.of(batchClient) : Optional.<BookKeeper>empty()))
                 .exceptionally(failure -> {
-                    LOG.debug("Cannot read ledger in batches: ledger={}", ledger, failure);
+                    LOG.debug("Cannot read ledger in batches: ledger={}", ledger.id(), failure);
                     return Optional.empty();
                 });
     }
@@ -141,9 +183,13 @@ public final class BatchReads implements AutoCloseable {
     }
 
     /** Such an admin owns nothing, and need not be closed. */
+    private static ClientConfiguration confOf(BookKeeper client) {
+        return new BookKeeperAdmin(client).getConf();
+    }
+
     private Protocol protocol(BookKeeper batchClient) {
         if (protocol == null) {
-            ClientConfiguration conf = new BookKeeperAdmin(batchClient).getConf();
+            ClientConfiguration conf = confOf(batchClient);
             protocol = new Protocol(
                     conf.isBatchReadEnabled() && conf.getUseV2WireProtocol(), conf.getNettyMaxFrameSizeBytes());
         }
@@ -154,6 +200,9 @@ public final class BatchReads implements AutoCloseable {
             BookKeeper batchClient, BookKeeper owner, long ledger, LedgerMetadata metadata) {
         if (owner == batchClient) {
             return CompletableFuture.completedFuture(true);
+        }
+        if (!owners.containsKey(owner) && hasSameMetadata(confOf(batchClient), confOf(owner))) {
+            owners.put(owner, CompletableFuture.completedFuture(true));
         }
         CompletableFuture<Boolean> answer = new CompletableFuture<>();
         // Only a closed ledger has a length, so only it is evidence for the owner's other ledgers.
@@ -171,6 +220,16 @@ public final class BatchReads implements AutoCloseable {
                     answer.complete(failure == null && same);
                 });
         return answer;
+    }
+
+    /** Pulsar's driver ignores the address if it is given an open store. */
+    private static boolean hasSameMetadata(ClientConfiguration one, ClientConfiguration other) {
+        String address = one.getMetadataServiceUriUnchecked();
+        return address != null
+                && address.equals(other.getMetadataServiceUriUnchecked())
+                && Objects.equals(
+                        one.getProperty(AbstractMetadataDriver.METADATA_STORE_INSTANCE),
+                        other.getProperty(AbstractMetadataDriver.METADATA_STORE_INSTANCE));
     }
 
     /** How long a read of this ledger can take until every copy was asked; zero if there is no other copy. */
@@ -205,8 +264,34 @@ public final class BatchReads implements AutoCloseable {
         if (previous != null) {
             return previous;
         }
+        sendProbe(batchClient, bookie, answer);
+        expireLater(batchClient, bookie, answer);
+        return answer;
+    }
+
+    private void expireLater(BookKeeper batchClient, BookieId bookie, CompletableFuture<Boolean> answer) {
         CompletableFuture.delayedExecutor(settings.batchRecheck().toMillis(), TimeUnit.MILLISECONDS)
-                .execute(() -> bookies.remove(bookie, answer));
+                .execute(() -> {
+                    if (renewsProbes && answer.getNow(false) && answer.equals(bookies.get(bookie))) {
+                        renew(batchClient, bookie, answer);
+                    } else {
+                        bookies.remove(bookie, answer);
+                    }
+                });
+    }
+
+    /** Logs that load seldom would otherwise never find a valid answer. The old one counts until the new one is there. */
+    private void renew(BookKeeper batchClient, BookieId bookie, CompletableFuture<Boolean> old) {
+        CompletableFuture<Boolean> next = new CompletableFuture<>();
+        sendProbe(batchClient, bookie, next);
+        next.thenRun(() -> {
+            if (bookies.replace(bookie, old, next)) {
+                expireLater(batchClient, bookie, next);
+            }
+        });
+    }
+
+    private void sendProbe(BookKeeper batchClient, BookieId bookie, CompletableFuture<Boolean> answer) {
         answer.completeOnTimeout(false, settings.batchTimeout().toMillis(), TimeUnit.MILLISECONDS)
                 .thenAccept(decoded -> {
                     if (!decoded) {
@@ -222,12 +307,12 @@ public final class BatchReads implements AutoCloseable {
                         .getBookieClient()
                         .batchReadEntries(bookie, NO_LEDGER, 0, 1, 1, callback, null, BookieProtocol.FLAG_NONE),
                 batchClient.getMainWorkerPool()));
-        return answer;
     }
 
     /** After this, all ledgers are read entry by entry. May block for several seconds. */
     @Override
     public void close() {
+        renewsProbes = false;
         client.close();
     }
 }

@@ -95,9 +95,7 @@ record LedgerOpener(
             Optional<DigestManager> digests = Digests.of(ledger.id(), metadata, config());
             if (digests.isPresent()) {
                 CompletableFuture<Optional<org.apache.bookkeeper.client.BookKeeper>> batchClient =
-                        ledger.entries() > EntrySource.MAX_SINGLE_READS
-                                ? batches.clientFor(ledger.id(), metadata, own)
-                                : CompletableFuture.completedFuture(Optional.empty());
+                        batches.clientFor(ledger, metadata, own);
                 return new BookieSource(
                         handle,
                         new ClientLedger(ledger.id(), own, digests.get(), batches, batchClient, new AtomicLong(-1)),

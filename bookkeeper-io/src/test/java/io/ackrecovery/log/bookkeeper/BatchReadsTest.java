@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ackrecovery.log.Answers;
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -42,7 +43,11 @@ class BatchReadsTest {
     }
 
     private static CompletableFuture<Optional<BookKeeper>> clientFor(BatchReads batches) {
-        return batches.clientFor(ledger, metadata(), logs.client);
+        return clientFor(batches, 101);
+    }
+
+    private static CompletableFuture<Optional<BookKeeper>> clientFor(BatchReads batches, int entries) {
+        return batches.clientFor(new Ledger(ledger, entries, 0, 0, Optional.empty()), metadata(), logs.client);
     }
 
     private static BookKeeper newClient() {
@@ -112,11 +117,58 @@ class BatchReadsTest {
     }
 
     @Test
+    void readsAShortLedgerInBatchesOnlyWithASeparateClient() {
+        assertThat(Answers.of(clientFor(BatchReads.through(logs.client, READS), 100)))
+                .isEmpty();
+        try (BatchReads separate = new BatchReads(READS, () -> CompletableFuture.completedFuture(newClient()))) {
+            assertThat(Answers.of(clientFor(separate, 4))).isEmpty();
+            assertThat(clientFor(separate, 5))
+                    .as("without a request to the metadata store")
+                    .isCompletedWithValueMatching(Optional::isPresent);
+        }
+    }
+
+    @Test
+    void keepsTheProbesOfAPreparedClientValid() {
+        BookKeeper own = newClient();
+        BookieId bookie = metadata().getEnsembleAt(0).get(0);
+        ReadSettings patient =
+                new ReadSettings(true, Duration.ofSeconds(20), READS.batchRecheck(), 0, Long.MAX_VALUE, Long.MAX_VALUE);
+        try (BatchReads batches = new BatchReads(patient, () -> CompletableFuture.completedFuture(own))) {
+            Answers.of(batches.prepare());
+            assertThat(metadata().getEnsembleAt(0)).allMatch(batches::supports);
+            CompletableFuture<Boolean> first = batches.probe(own, bookie);
+
+            await().until(() -> !batches.probe(own, bookie).equals(first));
+
+            assertThat(batches.supports(bookie)).isTrue();
+            await().during(READS.batchRecheck().multipliedBy(2)).until(() -> batches.supports(bookie));
+        }
+    }
+
+    @Test
+    void triesAgainForTheFirstLedgerIfThePreparationFails() {
+        AtomicInteger attempts = new AtomicInteger();
+        BatchReads batches = new BatchReads(READS, () -> {
+            if (attempts.incrementAndGet() == 1) {
+                throw new IllegalStateException("not yet");
+            }
+            return CompletableFuture.completedFuture(logs.client);
+        });
+
+        Answers.of(batches.prepare());
+
+        assertThat(Answers.of(clientFor(batches))).isPresent();
+        assertThat(attempts).hasValue(2);
+    }
+
+    @Test
     void createsNoClientIfBatchesAreDisabled() {
         BatchReads batches = new BatchReads(READS.withoutBatches(), () -> {
             throw new AssertionError("created a client");
         });
 
+        Answers.of(batches.prepare());
         assertThat(Answers.of(clientFor(batches))).isEmpty();
     }
 }

@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.runtime;
 import io.ackrecovery.admin.PrometheusText;
 import io.ackrecovery.admin.RecoveryHistory;
 import io.ackrecovery.log.bookkeeper.BatchReads;
+import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.checkpoint.CheckpointSchedule;
 import io.ackrecovery.pulsar.logs.AwaitingStore;
 import io.ackrecovery.pulsar.logs.FoundLogs;
@@ -55,6 +56,15 @@ final class BrokerServices {
         threads.every(settings.checkpoints().interval(), checkpoints::check);
         threads.every(settings.recovery().supervisor().housekeepingInterval(), working::endGivenUp);
         threads.every(settings.watchInterval(), () -> found.removeIf(AwaitingStore::answerIfClosed));
+        threads.execute(() -> prepareBatches(broker));
+    }
+
+    /** Any other client than BookKeeper's own may be a mock, whose factory hands out the same one again. */
+    @SuppressWarnings("FutureReturnValueIgnored") // No read waits for it, and the first ledger tries again.
+    private void prepareBatches(PulsarService broker) {
+        Stages.call(() -> broker.getBookKeeperClient().getClass() == BookKeeper.class
+                ? batches.prepare()
+                : CompletableFuture.completedFuture(null));
     }
 
     /** Uses the broker's settings for TLS and authentication, and as few connections and threads as possible. */

@@ -21,7 +21,6 @@ class CoordinatorFirstIT {
     private static final int RECORDS = 8_000;
     private static final int READS_PER_SECOND = 40;
 
-    /** So short a ledger is not read in batches, and the bookie keeps answering. */
     private static final int ENTRIES_PER_LEDGER = 100;
 
     @Test
@@ -31,6 +30,8 @@ class CoordinatorFirstIT {
                     BrokerCluster.serveApi(conf);
                     conf.getProperties().setProperty("ackRecoverySupervisorMaxPermits", "1");
                     conf.getProperties().setProperty("ackRecoverySupervisorStalledAfter", "1m");
+                    // A slow bookie keeps answering only if it is read entry by entry.
+                    conf.getProperties().setProperty("ackRecoveryLogBatchReads", "false");
                 })) {
             TransactionCoordinatorID coordinator = TransactionCoordinatorID.get(0);
             TransactionMetadataStoreService coordinators = broker.broker().getTransactionMetadataStoreService();

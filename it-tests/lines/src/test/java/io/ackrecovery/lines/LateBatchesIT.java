@@ -3,6 +3,7 @@ package io.ackrecovery.lines;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.it.support.Acks;
+import io.ackrecovery.it.support.BatchClient;
 import io.ackrecovery.it.support.BookieLink;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Interception;
@@ -23,7 +24,6 @@ import org.apache.bookkeeper.processor.RequestProcessor;
 import org.apache.bookkeeper.proto.BookieClientImpl;
 import org.apache.bookkeeper.proto.BookieProtocol;
 import org.apache.bookkeeper.proto.BookieRequestHandler;
-import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
 import org.apache.pulsar.client.api.Consumer;
 import org.awaitility.Awaitility;
@@ -53,14 +53,8 @@ class LateBatchesIT {
                 BookKeeper plainClient = newClient(cluster, control)) {
             BookieLink.intercept(cluster.bookies().get(0), this::holdBatchReads);
             BookieId bookie = cluster.bookies().get(0).getBookieId();
-            Interception.wrapField(
-                    PulsarService.class,
-                    "bkClientFactory",
-                    broker.broker(),
-                    (real, method, arguments) -> method.getName().equals("create")
-                            ? CompletableFuture.completedFuture(batchClient)
-                            : Interception.proceed(real, method, arguments));
             broker.client().subscribe(TOPIC).close();
+            BatchClient.replace(broker.broker(), batchClient);
             long ledger = SubscriptionLogs.write(
                             broker.broker(), TOPIC, TransactionClient.SUBSCRIPTION, ENTRIES, Acks.distinct(ENTRIES))
                     .get(0)

@@ -37,6 +37,8 @@ public final class BookKeeperTap {
 
     private final BookKeeper client;
     private final BookieClient untapped;
+    private final Set<BookKeeper> tapped = ConcurrentHashMap.newKeySet();
+    private final Map<Long, AtomicInteger> requests = new ConcurrentHashMap<>();
     private final Map<Long, AtomicInteger> lookups = new ConcurrentHashMap<>();
     private final Queue<String> created = new ConcurrentLinkedQueue<>();
     private final Queue<String> createdForEntries = new ConcurrentLinkedQueue<>();
@@ -60,13 +62,14 @@ public final class BookKeeperTap {
         return tap;
     }
 
-    /** Intercepts the broker's client and those that the broker creates later. */
+    /** Intercepts the broker's client, that of the plug-in, and those that the broker creates later. */
     public static BookKeeperTap on(PulsarService broker) throws ReflectiveOperationException {
         BookKeeperTap tap = on(broker.getBookKeeperClient());
         Interception.wrapField(PulsarService.class, "bkClientFactory", broker, (real, method, arguments) -> {
             Object answer = Interception.proceed(real, method, arguments);
             return answer instanceof CompletableFuture<?> created ? created.thenApply(tap::addCreated) : answer;
         });
+        BatchClient.of(broker).ifPresent(tap::addCreated);
         return tap;
     }
 
@@ -76,7 +79,10 @@ public final class BookKeeperTap {
         return untapped;
     }
 
-    private void add(BookKeeper another) throws ReflectiveOperationException {
+    private synchronized void add(BookKeeper another) throws ReflectiveOperationException {
+        if (!tapped.add(another)) {
+            return;
+        }
         Interception.wrapField(BookKeeper.class, "ledgerManager", another, this::onMetadataCall);
         Interception.wrapField(BookKeeper.class, "bookieClient", another, this::onBookieCall);
     }
@@ -93,6 +99,11 @@ public final class BookKeeperTap {
     /** Number of times this ledger's metadata was read. Every open starts with such a read. */
     public int lookups(long ledger) {
         return lookups.getOrDefault(ledger, new AtomicInteger()).get();
+    }
+
+    /** Number of requests to bookies for entries of this ledger. A batch read is one. */
+    public int readRequests(long ledger) {
+        return requests.getOrDefault(ledger, new AtomicInteger()).get();
     }
 
     /** Number of metadata reads of all ledgers. */
@@ -203,6 +214,9 @@ public final class BookKeeperTap {
                     Interception.wrap(answers, arguments[request.callback()], this::countFailure);
         }
         long ledger = (Long) arguments[1];
+        if (!add) {
+            requests.computeIfAbsent(ledger, first -> new AtomicInteger()).incrementAndGet();
+        }
         if (add && unconfirmed.contains(ledger)) {
             arguments[request.callback()] =
                     Interception.wrap(answers, arguments[request.callback()], BookKeeperTap::loseResponse);
