@@ -87,6 +87,22 @@ class BrokerDashboardIT {
         browser.click("#consent");
         page.click("#confirm-skip");
         page.await("#details-phase", "Recovered");
+
+        browser.press(Dashboard.ESCAPE);
+        page.click("#history");
+        page.await(
+                "#history-events", "transaction coordinator 0 on", "lost data skipped by", "Gap in ledger ", ", sent ");
+        assertThat(browser.text("#history-dialog")).doesNotContain("transaction_coordinator_assign", "earlier release");
+        screenshots("history");
+
+        // As a broker of 2.0.0 answers.
+        page.intercept("history?scope=brokers", """
+                async (send) => {
+                  const body = await (await send()).json();
+                  return Response.json({...body, problems: undefined, events: body.events.filter(({account}) => !account)});
+                }""");
+        page.await("#history-message", "stored records are missing");
+        assertThat(browser.text("#history-events")).contains("transaction coordinator 0 on", "stopped");
     }
 
     @Test
@@ -152,6 +168,11 @@ class BrokerDashboardIT {
         browser.type("#diagnose-topic", "payments\n");
         page.await("#diagnose-result", "ledger " + lost, "ack-recovery retry");
         screenshots("diagnosis");
+        browser.reload();
+        page.await("#diagnose-result", "ledger " + lost);
+        assertThat(browser.script("return document.getElementById('diagnose-topic').value")
+                        .asText())
+                .isEqualTo("payments");
         browser.back();
         page.awaitNo("#diagnose-dialog");
 
@@ -167,6 +188,10 @@ class BrokerDashboardIT {
         assertThat(browser.text("#details-phase")).isEqualTo("Recovered");
         assertThat(page.focused()).isEqualTo("message");
         page.eventually(() -> assertThat(browser.text("#health")).doesNotContain("has stopped"));
+        browser.press(Dashboard.ESCAPE);
+        page.click("#diagnose");
+        page.await("#diagnose-status", topic);
+        assertThat(browser.text("#diagnose-result")).isNotEmpty().doesNotContain("ledger " + lost);
         try (Consumer<Integer> consumer = broker.client().subscribe(topic)) {
             assertThat(TransactionClient.receive(consumer, 1).get(0).getValue()).isEqualTo(35);
         }

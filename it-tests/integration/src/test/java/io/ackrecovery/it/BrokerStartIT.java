@@ -188,6 +188,7 @@ class BrokerStartIT {
 
             browser.click("#forget");
             enterToken(browser, Roles.ADMIN);
+            Pause.until(() -> !browser.text(".scroll .row").isEmpty());
             browser.click(".scroll .row");
             Pause.until(() -> !browser.text("#retry").isEmpty());
             browser.click("#retry");

@@ -15,6 +15,9 @@ import io.ackrecovery.it.support.Browser;
 import io.ackrecovery.it.support.Dashboard;
 import io.ackrecovery.it.support.FreePort;
 import io.ackrecovery.it.support.FreezingPort;
+import io.ackrecovery.log.LedgerLost;
+import io.ackrecovery.log.LogGap;
+import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.PendingAckLogs;
 import io.ackrecovery.log.bookkeeper.ReadSettings;
 import io.ackrecovery.store.replay.ReplayTargetFailed;
@@ -34,6 +37,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The dashboard of a node shows what is true now, and no click surprises. Each test has a new node with the same logs. */
 @Tag("long")
@@ -382,18 +387,200 @@ class NodeDashboardIT {
         page.click("#confirm-retry");
         page.await("#retry-message", "1 recovery retried, 1 not.");
         assertThat(browser.text("#retry-names")).contains(CORRUPT_ENTRY, "no longer stopped");
-        assertThat(page.focused()).isEqualTo("cancel-retry");
+        assertThat(page.focused()).isEqualTo("retry-message");
         assertThat(history().split("\"event\":\"retry\"", -1)).hasSize(1 + 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"mouse", "finger", "keyboard"})
+    void aSecondClickDoesNotCancelABulkRetry(String by) throws Exception {
+        openRetryOfAll();
+        switch (by) {
+            case "mouse" -> browser.doubleClick("#confirm-retry");
+            case "finger" -> browser.doubleTap("#confirm-retry");
+            default -> browser.type("#confirm-retry", "\n\n");
+        }
+        browser.script("release()");
+
+        page.await("#retry-message", LOGS + " recoveries retried.");
+        assertThat(history().split("\"event\":\"retry\"", -1)).hasSize(1 + LOGS);
+        page.await(".phase-filter[data-phase=recovered] b", String.valueOf(LOGS - 3));
+    }
+
+    @Test
+    void aSecondClickDoesNotCloseOrReopenADialog() throws Exception {
+        open("");
+        page.click("#history");
+        page.await("#history-events", "stopped");
+        // A row lies below the button that closes.
+        browser.script(
+                "document.getElementById('history-dialog').style.marginTop = document.getElementById('scroll').getBoundingClientRect().top + 'px'");
+        browser.doubleClick("#history-dialog .dismiss");
+        assertThat(browser.text("dialog[open]")).isEmpty();
+
+        browser.type("#history", "\n\n");
+        assertThat(browser.text("#history-dialog")).contains("History");
+    }
+
+    /** All recoveries have stopped, and the storage works again. The page's retries wait for {@code release()}. */
+    private void openRetryOfAll() {
+        LogGap gap = new LogGap(new LogPosition(1, 0), new LogPosition(2, 0), 5);
+        storage = CompletableFuture.failedFuture(new LedgerLost("a ledger is away", gap, null));
+        startNode("");
+        browser.show(1280, 800, false);
+        browser.open("http://127.0.0.1:" + port);
+        page.enterToken(TOKEN);
+        page.await("#retry-all", "Retry " + LOGS + " stopped");
+        storage = CompletableFuture.completedFuture(null);
+        browser.script("window.released = new Promise((go) => { window.release = go; })");
+        page.intercept("/retry", "(send) => released.then(send)");
+        page.click("#retry-all");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"button", "Escape", "Back"})
+    void aCancelledBulkRetryEndsWithItsResult(String by) throws Exception {
+        openRetryOfAll();
+        page.click("#confirm-retry");
+        switch (by) {
+            case "button" -> page.click("#retry-rest");
+            case "Escape" -> browser.press(ESCAPE);
+            default -> browser.back();
+        }
+        browser.script("release()");
+
+        String result = "3 recoveries retried, " + (LOGS - 3) + " not.";
+        if (!by.equals("button")) {
+            page.await("#retry-notice", result);
+            screenshots("retry-notice");
+            page.click("#retry-notice button");
+        }
+        page.await("#retry-message", result);
+        assertThat(browser.text("#retry-names").lines())
+                .hasSize(LOGS - 3)
+                .allMatch(line -> line.contains("you have cancelled"));
+        assertThat(history().split("\"event\":\"retry\"", -1)).hasSize(1 + 3);
+        screenshots("retry-cancelled");
+        page.click("#cancel-retry");
+        page.awaitNo("#retry-dialog");
+        page.awaitNo("#retry-notice");
+    }
+
+    @Test
+    void aReloadKeepsThePreviewAndTheQuestionOfABulkRetry() throws Exception {
+        open("");
+        page.openRow(LOST_LEDGER);
+        page.click("#skip");
+        page.await("#preview-gap", "ledger");
+        browser.click("#consent");
+        reload();
+        page.await("#preview-gap", "ledger");
+        page.await("#message", "accept the consequences");
+        page.click("#cancel");
+        assertThat(page.address()).contains(LOST_LEDGER).doesNotContain("step");
+        browser.press(ESCAPE);
+
+        page.click("#retry-all");
+        send(CORRUPT_ENTRY, "close");
+        page.await("#retry-names", "no longer stopped");
+        reload();
+        page.await("#retry-title", "Retry 2 stopped recoveries?");
+        assertThat(history()).doesNotContain("\"retry\"", "\"skip\"");
+    }
+
+    private static void reload() {
+        browser.reload();
+        page.enterToken(TOKEN);
+    }
+
+    @Test
+    void theHistoryUpdatesWhileItIsOpen() throws Exception {
+        open("");
+        page.click("#history");
+        page.await("#history-events", "stopped");
+        send(CORRUPT_ENTRY, "close");
+
+        page.await("#history-events", "closed by");
+        String at = new ObjectMapper().readTree(history()).at("/events/0/at").asText();
+        assertThat(browser.text("#history-events")).startsWith(at.substring(0, 19) + "Z");
+        screenshots("history");
+    }
+
+    @Test
+    void forgettingTheTokenClearsWhatItHasShown() {
+        open("");
+        page.click("#history");
+        page.await("#history-events", LOST_LEDGER);
+        browser.press(ESCAPE);
+        page.openRow(LOST_LEDGER);
+        page.await("#details-cause", "LedgerLost");
+        browser.press(ESCAPE);
+
+        page.click("#forget");
+        page.click("#token-cancel");
+        page.await("#connection", "only after you have entered a valid token");
+        assertThat(browser.script("return document.documentElement.outerHTML").asText())
+                .doesNotContain("events-0", "LedgerLost");
+    }
+
+    @Test
+    void theSearchFindsWhatTheTableShowsAndPartialHasItsFilter() throws Exception {
+        open("");
+        skip(LOST_LEDGER);
+        page.await("#message", "Accepted");
+        browser.press(ESCAPE);
+        page.await(".row[data-phase=partial] .state", "Partial");
+
+        assertFinds("partial", 1);
+        assertFinds("Stopped", 2);
+        assertFinds("recovered", LOGS - 3);
+        for (String topic : List.of(LOST_LEDGER, CORRUPT_ENTRY, LOST_LAST_LEDGER)) {
+            assertFinds(topic, 1);
+            assertFinds(browser.text(".scroll .row").replaceAll("\\s+", " "), 1);
+        }
+
+        search("");
+        page.click(".phase-filter[data-phase=partial]");
+        page.await("#count", "1 of");
+        assertThat(browser.text(".phase-filter[data-phase=partial] b")).isEqualTo("1");
+        assertThat(browser.text("#scroll")).contains(LOST_LEDGER);
+        screenshots("partial-filter");
+        page.click(".phase-filter[data-phase=recovered]");
+        page.await("#count", LOGS - 3 + " of");
+        assertThat(browser.text(".phase-filter[data-phase=recovered] b")).isEqualTo(String.valueOf(LOGS - 3));
+    }
+
+    /** Pastes the words, and waits until the page has drawn. Chromium limits how often typing can change the address. */
+    private static void search(String words) throws Exception {
+        browser.script("""
+                const search = document.getElementById('search');
+                search.value = %s;
+                search.dispatchEvent(new Event('input'));
+                return new Promise(requestAnimationFrame)""".formatted(new ObjectMapper().writeValueAsString(words)));
+    }
+
+    private static void assertFinds(String words, int rows) throws Exception {
+        search(words);
+        assertThat(browser.text("#count")).as(words).startsWith(rows + " of");
+    }
+
+    @Test
+    void buttonsOnAPhoneFitAFinger() throws Exception {
+        open("");
+        browser.show(390, 844, false);
+        page.openRow(LOST_LEDGER);
+        page.click("#skip");
+        page.await("#preview-gap", "ledger");
+
+        assertThat(browser.script("""
+                return [...document.querySelectorAll('button, .consent')]
+                  .filter((each) => each.checkVisibility() && Math.min(each.offsetHeight, each.offsetWidth) < 44).map((each) => each.innerText)""")).isEmpty();
     }
 
     @Test
     void aSkippedLastLedgerIsNoPlainSuccess() throws Exception {
         open("");
-        page.openRow(LOST_LAST_LEDGER);
-        page.click("#skip");
-        page.await("#preview-gap", "ledger");
-        browser.click("#consent");
-        page.click("#confirm-skip");
+        skip(LOST_LAST_LEDGER);
         page.await("#details-gaps", "unknown number of entries");
         page.await("#details-phase", "Recovered partially");
         assertThat(browser.text("#details-progress")).matches("\\d+ of \\? entries.*");
@@ -440,6 +627,14 @@ class NodeDashboardIT {
                         end.selectNodeContents(part);
                         const cell = part.closest('[role=gridcell]').getBoundingClientRect(), {right} = end.getBoundingClientRect();
                         return right > cell.left && right <= cell.right + 1""".formatted(selector, text)).asBoolean();
+    }
+
+    private static void skip(String topic) {
+        page.openRow(topic);
+        page.click("#skip");
+        page.await("#preview-gap", "ledger");
+        browser.click("#consent");
+        page.click("#confirm-skip");
     }
 
     private void open(String settings) {
@@ -492,6 +687,14 @@ class NodeDashboardIT {
                 .method(method, HttpRequest.BodyPublishers.noBody())
                 .build();
         return HttpClient.newHttpClient().send(request, BodyHandlers.ofString()).body();
+    }
+
+    private static void screenshots(String name) throws Exception {
+        for (int width : List.of(390, 1280)) {
+            browser.show(width, 800, false);
+            screenshot(name + "-" + width);
+        }
+        assertThat(Accessibility.violations(browser)).isEmpty();
     }
 
     private static void screenshot(String name) throws Exception {

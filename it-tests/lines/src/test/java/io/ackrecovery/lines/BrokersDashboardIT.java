@@ -32,6 +32,7 @@ class BrokersDashboardIT {
         try (SecuredBrokers brokers = new SecuredBrokers(folder, 1, conf -> {
                     HangingResource.configure(conf);
                     conf.getProperties().setProperty("ackRecoveryGatherMaxPageSize", "2");
+                    conf.getProperties().setProperty("ackRecoveryAccessMonitoringRoles", Roles.READER);
                 });
                 Browser browser = Browser.start()) {
             browser.show(1280, 900, false);
@@ -39,7 +40,7 @@ class BrokersDashboardIT {
             Pause.until(() -> !browser.text("#token-dialog").isEmpty());
             Dashboard page = new Dashboard(browser);
             entersTokensWithTooFewRights(page);
-            page.enterToken(Roles.token(Roles.ADMIN));
+            page.enterToken(Roles.token(Roles.READER));
             String first = brokers.first().broker().getBrokerId();
             String second = brokers.second().broker().getBrokerId();
             awaitText(browser, "#nodes", first, second);
@@ -49,6 +50,10 @@ class BrokersDashboardIT {
             browser.click(STOPPED);
             awaitText(browser, "#scroll", "default/near", "second/far", first, second);
             awaitText(browser, STOPPED, "2");
+
+            onlyReads(page);
+            page.enterToken(Roles.token(Roles.ADMIN));
+            page.await("#retry-all", "Retry 2 stopped");
 
             // The balancer can pass the reloaded page to the other broker.
             page.openRow("second/far");
@@ -75,9 +80,15 @@ class BrokersDashboardIT {
                 browser.click("#details .close button");
                 awaitText(browser, "#count", left + " of");
             }
+            // The stored records of both brokers, although the table shows one.
+            browser.click("#all-nodes");
             browser.click("#history");
             awaitText(browser, "#history-dialog", "History of all brokers", first, second);
+            page.eventually(() -> assertThat(browser.text("#history-events").lines())
+                    .filteredOn(line -> line.startsWith("Gap in ledger"))
+                    .hasSize(2));
             browser.click("#history-dialog .close button");
+            browser.click("#all-nodes");
 
             new HangingCases(brokers.second()).sendAfterCommit(SecuredBrokers.SECOND + "hanging");
             awaitText(browser, "#hanging", "1 hanging transaction on all brokers", second);
@@ -107,6 +118,33 @@ class BrokersDashboardIT {
         page.enterToken(Roles.token("stranger"));
         page.await("#connection", "You may not list the recoveries", "Diagnose a topic");
         page.click("#enter-token");
+    }
+
+    /** Gets no command, not even from an address, and then forgets its token. */
+    private static void onlyReads(Dashboard page) {
+        Browser browser = page.browser();
+        page.awaitNo("#retry-all");
+        page.openRow("second/far");
+        page.click("#skip");
+        page.await("#preview-gap", "ledger");
+        page.await("#message", "You can only read here");
+        assertThat(page.inView("#details footer button")).containsExactly("Cancel");
+        browser.press(Dashboard.ESCAPE);
+
+        page.click("#history");
+        page.await("#history-events", "default/near", "second/far");
+        browser.press(Dashboard.ESCAPE);
+        page.eventually(() ->
+                assertThat(browser.script("return history.state").isNull()).isTrue());
+
+        browser.open(page.address() + "&dialog=retry");
+        page.await("#retry-dialog", "Retry 2 stopped recoveries?", "You can only read here");
+        assertThat(page.inView("#retry-dialog footer button")).containsExactly("Cancel");
+        page.click("#cancel-retry");
+
+        page.click("#forget");
+        page.await("#token-dialog", "Token");
+        assertThat(browser.script("return document.body.textContent").asText()).doesNotContain("second/far");
     }
 
     private static void stopRecovery(RunningBroker owner, String topic) throws Exception {

@@ -120,6 +120,30 @@ public final class Browser implements AutoCloseable {
         command("POST", "/element/" + find(selector) + "/click", Map.of());
     }
 
+    /** Clicks twice at the place where the element is at first, with a person's pause. */
+    public void doubleClick(String selector) {
+        clickTwice(selector, "mouse");
+    }
+
+    public void doubleTap(String selector) {
+        clickTwice(selector, "touch");
+    }
+
+    private void clickTwice(String selector, String pointer) {
+        Map<String, Object> down = Map.of("type", "pointerDown", "button", 0);
+        Map<String, Object> up = Map.of("type", "pointerUp", "button", 0);
+        List<Map<String, Object>> actions = List.of(
+                Map.of("type", "pointerMove", "origin", Map.of(ELEMENT, find(selector)), "x", 0, "y", 0),
+                down,
+                up,
+                Map.of("type", "pause", "duration", 100),
+                down,
+                up);
+        Map<String, Object> source = Map.of(
+                "type", "pointer", "id", pointer, "parameters", Map.of("pointerType", pointer), "actions", actions);
+        command("POST", "/actions", Map.of("actions", List.of(source)));
+    }
+
     /** Types keys into the element that has the focus. */
     public void press(String keys) {
         List<Map<String, String>> actions = new ArrayList<>();

@@ -51,6 +51,8 @@ final class Routes {
             entry("assets/dashboard.js", Content.SCRIPT),
             entry("assets/access.js", Content.SCRIPT),
             entry("assets/address.js", Content.SCRIPT),
+            entry("assets/batch.js", Content.SCRIPT),
+            entry("assets/clicks.js", Content.SCRIPT),
             entry("assets/connection.js", Content.SCRIPT),
             entry("assets/elements.js", Content.SCRIPT),
             entry("assets/opened.js", Content.SCRIPT),

@@ -29,7 +29,12 @@ export class Access {
     });
     byId("token-cancel").addEventListener("click", () => this.#dialog.close());
     this.#dialog.addEventListener("close", () => keepFocus(byId("title")));
-    byId("forget").addEventListener("click", () => this.#use(null));
+    byId("forget").addEventListener("click", () => {
+      // Only a reload reaches every part and every answer that is under way. It waits for the server, so the page is hidden first.
+      this.#token = null;
+      document.body.hidden = true;
+      location.reload();
+    });
   }
 
   headers() {
@@ -90,7 +95,7 @@ export class Access {
     this.#token = token;
     this.#asked = false;
     this.commandsRefused = "";
-    byId("forget").hidden = token === null;
+    byId("forget").hidden = false;
     this.#changed();
   }
 }

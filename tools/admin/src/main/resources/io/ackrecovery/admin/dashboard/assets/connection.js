@@ -2,10 +2,9 @@
 
 import {byId, setText, showText} from "./elements.js";
 import {IS_BROKER} from "./finding.js";
+import {utc} from "./format.js";
 
 const LABELS = {connecting: "connecting", live: "live", lost: "connection lost", locked: "locked", refused: "not allowed"};
-
-const TIME = new Intl.DateTimeFormat("sv", {timeStyle: "medium"});
 
 export class Connection {
   #state = "connecting";
@@ -31,7 +30,7 @@ export class Connection {
     byId("live").dataset.state = state;
     setText(byId("live"), LABELS[state]);
     document.body.classList.toggle("stale", this.isStale);
-    const age = this.isStale ? `Not up to date: this is the state of ${TIME.format(this.#staleSince)}.` : "";
+    const age = this.isStale ? `Not up to date: this is the state of ${utc(this.#staleSince)}.` : "";
     const text = [age, advice(state, reason)].filter(Boolean).join(" ");
     setText(byId("connection-text"), text);
     byId("connection").hidden = text === "";

@@ -2,6 +2,7 @@
 
 import {Access} from "./access.js";
 import {Address} from "./address.js";
+import {ignoreSecondClicks} from "./clicks.js";
 import {Connection} from "./connection.js";
 import {Details} from "./details.js";
 import {byId, keepFocus, setText, showText} from "./elements.js";
@@ -26,8 +27,12 @@ if (window.top !== window.self) {
   throw new Error("The dashboard does not run in a frame");
 }
 
+ignoreSecondClicks();
+
 const recoveries = new Recoveries();
 const address = new Address();
+// Before the dialogs, which read the filter.
+address.watch(showFilter);
 const access = new Access(() => {
   connection.show("connecting", "", new Date());
   feed.restart();
@@ -88,7 +93,7 @@ const retryAll = new RetryAll(page);
 const refreshHealth = watchHealth(access, (isWanted) => {
   const recovery = recoveries.find((each) => each.skippable && isWanted(each));
   if (recovery) {
-    details.openPreview(recovery);
+    details.open(recovery, "skip");
   }
   return Boolean(recovery);
 });
@@ -121,7 +126,7 @@ function drawNow() {
   retryAll.update(shown);
   const summary = recoveries.summary;
   if (summary !== null) {
-    drawSummary(summary);
+    drawSummary(summary, recoveries.byPhase);
     drawOutage(summary);
   }
   const filtered = recoveries.filter.phase !== null || recoveries.filter.text !== "";
@@ -131,7 +136,7 @@ function drawNow() {
   setText(byId("empty"), filtered ? "No recovery matches the filter." : "No recoveries yet. In a broker, a subscription appears when a client uses it.");
 }
 
-function drawSummary({total, byPhase, permits}) {
+function drawSummary({total, permits}, byPhase) {
   phaseButtons.get(null).lastChild.textContent = number(total);
   for (const {name} of PHASES) {
     const button = phaseButtons.get(name);
@@ -206,7 +211,6 @@ document.addEventListener("keydown", (event) => {
 });
 offerDiagnosis(page);
 offerHistory(page);
-address.watch(showFilter);
 address.announce();
 setInterval(() => {
   recoveries.measureRate();
@@ -215,6 +219,7 @@ setInterval(() => {
   byId("outage-title").title = outageSince === null ? "" : `for ${span(performance.now() - outageSince)}`;
   table.tick();
   details.update();
+  retryAll.draw();
 }, 1000);
 feed.run();
 nodes.run();

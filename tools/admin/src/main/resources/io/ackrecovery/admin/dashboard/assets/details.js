@@ -10,6 +10,9 @@ import {drawPreview, drawQuestion} from "./steps.js";
 /** By the newest event of the history. */
 const RESULTS = {stopped: "The recovery has stopped again.", complete: "The recovery has succeeded.", partial: "The recovery has ended without some data."};
 
+/** Those that the address can name. */
+const STEPS = ["skip", "close"];
+
 export class Details {
   #dialog = byId("details");
   #page;
@@ -28,8 +31,7 @@ export class Details {
     this.#closed = closed;
     page.address.leaveWith("recovery", this.#dialog);
     page.address.watch(() => this.update());
-    // The second click of a double click would hit the button that has taken the place of the first.
-    const onClick = (id, action) => byId(id).addEventListener("click", (event) => event.detail > 1 || action(event.target));
+    const onClick = (id, action) => byId(id).addEventListener("click", (event) => action(event.target));
     onClick("retry", () => this.#opened.send({name: "retry"}));
     onClick("skip", () => this.#opened.askToSkip());
     onClick("preview-again", () => this.#opened.askToSkip());
@@ -41,13 +43,9 @@ export class Details {
     byId("consent").addEventListener("change", () => this.#draw());
   }
 
-  open({id, node}) {
-    this.#page.address.set({dialog: "recovery", id, node: node ?? ""});
-  }
-
-  openPreview(recovery) {
-    this.open(recovery);
-    this.#opened.askToSkip();
+  /** @param step "skip" for its preview */
+  open({id, node}, step = "") {
+    this.#page.address.open("recovery", {id, node: node ?? "", step});
   }
 
   /** Opens, follows or closes the recovery, after a change of the address or of the list. */
@@ -69,6 +67,22 @@ export class Details {
       this.#dialog.showModal();
       byId("details-body").scrollTop = 0;
     }
+    // The drawing takes a withdrawn step out of the address.
+    const {step} = this.#page.address.view;
+    if (listed && nodes.isScopeKnown && step && this.#opened.step === null) {
+      this.#askFor(step);
+    }
+  }
+
+  /** Begins the step that the address names. No address sends a command. */
+  #askFor(name) {
+    if (!STEPS.includes(name) || !this.#opened.permits({name})) {
+      this.#page.address.set({step: ""});
+    } else if (name === "skip") {
+      this.#opened.askToSkip();
+    } else {
+      this.#opened.ask({name});
+    }
   }
 
   #close() {
@@ -86,7 +100,7 @@ export class Details {
     if (opened === null) {
       return;
     }
-    const {access, connection, recoveries} = this.#page;
+    const {access, address, connection, recoveries} = this.#page;
     const offers = (step) => opened.permits(step) && !access.commandsRefused && !connection.isStale;
     drawStatus(opened, recoveries.missing);
     drawFacts(opened, offers);
@@ -96,6 +110,9 @@ export class Details {
     drawCommands(opened, offers, !connection.isStale, access.commandsRefused !== "");
     setText(byId("message"), message(opened, access));
     this.#moveFocus(before, opened);
+    if (before !== opened.step) {
+      address.set({step: STEPS.includes(opened.step?.name) ? opened.step.name : ""});
+    }
   }
 
   /** A step is read from its beginning. After it, the focus returns to the button that has asked, or goes to the result. */
@@ -104,7 +121,7 @@ export class Details {
       byId("details-body").scrollTop = 0;
     }
     if (step !== null && step !== before) {
-      byId(step.name !== "skip" ? "question-title" : step.preview ? "preview-title" : "cancel").focus({preventScroll: true});
+      byId(step.name !== "skip" ? "question-title" : step.preview ? "preview-title" : "message").focus({preventScroll: true});
     } else if (this.#dialog.open && !byId("token-dialog").open) {
       const asker = before !== null && step === null && !accepted && !error && !sending && askerOf(before);
       keepFocus(asker, byId("message"), byId("details-name"));

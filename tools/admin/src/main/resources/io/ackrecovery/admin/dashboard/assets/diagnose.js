@@ -1,12 +1,11 @@
 // Shows what is wrong in the Pulsar cluster, and on request why the consumers of a topic get nothing.
 
-import {byId} from "./elements.js";
+import {byId, redraw, setText} from "./elements.js";
 import {element, groups, IS_BROKER, link, paragraphs, step} from "./finding.js";
 import {checkResult, plural} from "./format.js";
-import {request, requestForUser} from "./requests.js";
+import {keepLoading, request} from "./requests.js";
 
 const POLL_MILLIS = 10_000;
-const CONTROLS = "summary, button";
 
 const resultOf = ({findings, incomplete}) => checkResult(findings.length, incomplete);
 
@@ -75,20 +74,24 @@ function result(diagnosis) {
 
 export function offerDiagnosis({access, address}) {
   byId("diagnose").hidden = !IS_BROKER;
-  let latest = null;
-  address.offerDialog("diagnose", byId("diagnose-dialog"), byId("diagnose"));
-  byId("diagnose-form").addEventListener("submit", async (event) => {
+  const open = () => address.open("diagnose", {topic: byId("diagnose-topic").value.trim(), subscription: byId("diagnose-subscription").value});
+  byId("diagnose").addEventListener("click", open);
+  byId("diagnose-form").addEventListener("submit", (event) => {
     event.preventDefault();
-    const query = new URLSearchParams({topic: byId("diagnose-topic").value.trim(), subscription: byId("diagnose-subscription").value});
-    latest = query;
-    byId("diagnose-status").textContent = "Asking the brokers …";
-    byId("diagnose-error").textContent = "";
-    byId("diagnose-result").replaceChildren();
-    const {ok, body} = await requestForUser(access, "GET", `api/v1/diagnosis?${query}`);
-    if (latest === query) {
-      byId("diagnose-status").textContent = ok ? `${body.topic} at ${body.checkedAt}` : "";
-      byId("diagnose-error").textContent = ok ? body.incomplete.join(" ") : body.error;
-      byId("diagnose-result").replaceChildren(...(ok ? result(body) : []));
+    open();
+  });
+  const draw = (status, error, children) => {
+    setText(byId("diagnose-status"), status);
+    setText(byId("diagnose-error"), error);
+    redraw(byId("diagnose-result"), children);
+  };
+  address.showDialog("diagnose", byId("diagnose-dialog"), ({topic, subscription}, signal) => {
+    byId("diagnose-topic").value = topic;
+    byId("diagnose-subscription").value = subscription;
+    draw(topic && "Asking the brokers …", "", []);
+    if (topic) {
+      keepLoading(access, signal, POLL_MILLIS, `api/v1/diagnosis?${new URLSearchParams({topic, subscription})}`,
+        ({ok, body}) => (ok ? draw(`${body.topic} at ${body.checkedAt}`, body.incomplete.join(" "), result(body)) : draw("", body.error, [])));
     }
   });
 }
@@ -128,7 +131,6 @@ export function watchHealth(access, previewSkip) {
   const section = byId("health");
   let timer = null;
   let latest = 0;
-  let drawn = "";
   async function poll() {
     clearTimeout(timer);
     const mine = ++latest;
@@ -142,14 +144,7 @@ export function watchHealth(access, previewSkip) {
     section.dataset.state = ok && resultOf(body) === "clear" ? "healthy" : "unhealthy";
     const open = new Map([...section.querySelectorAll("details")].map((each) => [each.dataset.key, each.open]));
     const lines = ok ? healthLines(body, open, previewSkip) : paragraphs([`The health of the Pulsar cluster is not known: ${body.error}`]);
-    // A redraw would drop the selection of a command.
-    const text = lines.map((line) => line.textContent).join("\n");
-    if (text !== drawn) {
-      drawn = text;
-      const focused = [...section.querySelectorAll(CONTROLS)].indexOf(document.activeElement);
-      section.replaceChildren(...lines);
-      section.querySelectorAll(CONTROLS)[focused]?.focus({preventScroll: true});
-    }
+    redraw(section, lines);
   }
   if (!IS_BROKER) {
     return () => {};

@@ -25,6 +25,19 @@ export function setChildren(element, items, create) {
   }
 }
 
+const CONTROLS = "summary, button";
+
+/** Replaces the children if their text differs. The focus stays at the control with the same number. */
+export function redraw(element, children) {
+  const text = children.map((child) => child.textContent).join("\n");
+  if (drawn.get(element) !== text) {
+    drawn.set(element, text);
+    const focused = [...element.querySelectorAll(CONTROLS)].indexOf(document.activeElement);
+    element.replaceChildren(...children);
+    element.querySelectorAll(CONTROLS)[focused]?.focus({preventScroll: true});
+  }
+}
+
 const isUsable = (element) => element && element !== document.body && !element.disabled && element.getClientRects().length > 0;
 
 /** If the element with the focus is gone, hidden or disabled, moves the focus to the first candidate that is not. */

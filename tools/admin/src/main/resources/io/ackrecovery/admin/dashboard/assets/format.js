@@ -2,8 +2,10 @@
 
 const NUMBER = new Intl.NumberFormat("en");
 const SUFFIX = "__transaction_pending_ack";
+const COORDINATOR_PREFIX = "pulsar/system/persistent/__transaction_log_";
+const BUFFER_SUFFIX = "__transaction_buffer";
 
-/** The most urgent phase first; also the order of the filters. */
+/** The most urgent phase first; also the order of the filters. The server counts a partial recovery as recovered. */
 export const PHASES = [
   {name: "stopped", label: "Stopped", mark: "✕", meaning: "Failed, and waits for you. Open its row for the next step."},
   {name: "backing_off", label: "Backing off", mark: "↻", meaning: "Failed, and retries by itself after a delay."},
@@ -11,24 +13,19 @@ export const PHASES = [
   {name: "recovering", label: "Recovering", mark: "▸", meaning: "Replays its log, or waits for Pulsar to take the result."},
   {name: "awaiting_permit", label: "Waiting", mark: "…", meaning: "Waits for a permit, because only so many attempts run at once."},
   {name: "closing", label: "Closing", mark: "–", meaning: "Closes its log, as when the topic is unloaded."},
-  {name: "recovered", label: "Recovered", mark: "✓", meaning: "Has replayed its log. Its row says Partial if data was skipped or left out."},
+  {name: "partial", label: "Partial", longLabel: "Recovered partially", mark: "!", meaning: "Has ended without some of its log, which was skipped or left out."},
+  {name: "recovered", label: "Recovered", mark: "✓", meaning: "Has replayed all of its log."},
 ];
 
-const BY_NAME = new Map(PHASES.map((phase, rank) => [phase.name, {...phase, rank}]));
-
-export function phase(name) {
-  return BY_NAME.get(name) ?? {name, label: name, mark: "?", rank: PHASES.length};
-}
-
-const PARTIAL = {name: "partial", label: "Partial", longLabel: "Recovered partially", mark: "!"};
+const BY_NAME = new Map(PHASES.map((phase, rank) => [phase.name, {longLabel: phase.label, ...phase, rank}]));
 
 /** Whether the replay has ended without some of its log. Only then does a recovered one keep a cause or gaps. */
-export const isPartial = ({phase: name, gapCount, lastCause}) => name === "recovered" && (gapCount > 0 || Boolean(lastCause));
+const isPartial = ({phase: name, gapCount, lastCause}) => name === "recovered" && (gapCount > 0 || Boolean(lastCause));
 
 /** The phase as it is shown: missing data must not look like success. */
 export function badge(recovery) {
-  const plain = phase(recovery.phase);
-  return isPartial(recovery) ? PARTIAL : {...plain, longLabel: plain.label};
+  const name = isPartial(recovery) ? "partial" : recovery.phase;
+  return BY_NAME.get(name) ?? {name, label: name, longLabel: name, mark: "?", rank: PHASES.length};
 }
 
 export function number(value) {
@@ -47,6 +44,11 @@ export function topicName({id, topic}) {
 /** For a narrow column, which would cut off the number of a coordinator. */
 export function shortTopicName(recovery) {
   return recovery.kind === "transaction_coordinator" ? `coordinator ${recovery.id.replace(/.*_/, "")}` : topicName(recovery);
+}
+
+/** For an event of the history, which has only the name of the log. */
+export function kindOf(id) {
+  return id.startsWith(COORDINATOR_PREFIX) ? "transaction_coordinator" : id.endsWith(BUFFER_SUFFIX) ? "transaction_buffer" : undefined;
 }
 
 const KINDS = {transaction_coordinator: "transaction coordinator", transaction_buffer: "transaction buffer"};
@@ -79,6 +81,9 @@ export function fullName(recovery) {
 export function shortCause({id, lastCause}) {
   return (lastCause ?? "").replaceAll(` of log ${id}`, "").replaceAll(`log ${id}: `, "").replaceAll(id, "the log");
 }
+
+/** In the form that findings and the command line have, such as 2027-01-08T09:13:02Z. */
+export const utc = (date) => date.toISOString().replace(/\.\d+Z$/, "Z");
 
 /** A duration such as 0.4 s, 12 s, 3 min 20 s or 2 h 5 min. */
 export function span(millis) {
@@ -117,6 +122,20 @@ export function waiting({waitingFor}) {
 export function progressText(recovery) {
   const {applied, expected} = recovery.progress;
   return isSizeUnknown(recovery) ? `${number(applied)} of ?` : expected > 0 ? `${number(applied)} of ${number(expected)}` : "";
+}
+
+/** The texts of a recovery's row, without the countdown, which changes by itself. */
+export function rowTexts(recovery) {
+  return {
+    phase: badge(recovery).label,
+    topic: shortTopicName(recovery),
+    subscription: shortSubscriptionName(recovery),
+    node: recovery.node ?? "",
+    progress: timeLeft(recovery) || progressText(recovery),
+    attempts: number(recovery.attempts),
+    gaps: recovery.gapCount === 0 ? "" : number(recovery.gapCount),
+    cause: waiting(recovery) || shortCause(recovery),
+  };
 }
 
 export function gapText({where, entries}) {

@@ -1,7 +1,7 @@
 // The recoveries that the page has loaded, with their filter and order.
 
 import {IS_BROKER} from "./finding.js";
-import {isPartial, phase, shortTopicName, subscriptionName} from "./format.js";
+import {badge, rowTexts, subscriptionName} from "./format.js";
 
 /** The number of seconds in the sparkline. */
 const HISTORY = 120;
@@ -11,6 +11,8 @@ export class Recoveries {
   #entries = new Map();
   #order = [];
   #unsorted = new Set();
+  /** Their keys. The server does not count them. */
+  #partial = new Set();
   #loading = null;
   #applied = 0;
   #measured = {applied: 0, at: performance.now()};
@@ -26,6 +28,12 @@ export class Recoveries {
 
   get size() {
     return this.#entries.size;
+  }
+
+  /** The number of recoveries in each phase as it is shown. Requires a summary. */
+  get byPhase() {
+    const {byPhase} = this.summary;
+    return {...byPhase, partial: this.#partial.size, recovered: Math.max(0, byPhase.recovered - this.#partial.size)};
   }
 
   get(key) {
@@ -48,6 +56,7 @@ export class Recoveries {
     this.#entries.clear();
     this.#order = [];
     this.#unsorted.clear();
+    this.#partial.clear();
   }
 
   /** Starts a complete reload. Events that arrive during it are newer than its pages. */
@@ -110,7 +119,12 @@ export class Recoveries {
     recovery.retryAt = delay === null ? null : performance.now() + delay;
     recovery.searched = null;
     recovery.key = keyOf(recovery);
-    const rank = phase(recovery.phase).rank - (isPartial(recovery) ? 0.5 : 0);
+    const {name, rank} = badge(recovery);
+    if (name === "partial") {
+      this.#partial.add(recovery.key);
+    } else {
+      this.#partial.delete(recovery.key);
+    }
     const entry = this.#entries.get(recovery.key);
     if (entry === undefined) {
       const added = {recovery, rank};
@@ -129,6 +143,7 @@ export class Recoveries {
     const entry = this.#entries.get(key);
     if (entry !== undefined) {
       this.#entries.delete(key);
+      this.#partial.delete(key);
       this.#unsorted.add(entry);
     }
   }
@@ -151,7 +166,7 @@ export class Recoveries {
     const words = text.toLowerCase().split(/\s+/).filter(Boolean);
     return only === null && words.length === 0
       ? this.#order
-      : this.#order.filter(({recovery}) => (only === null || recovery.phase === only) && words.every((word) => searched(recovery).includes(word)));
+      : this.#order.filter(({recovery}) => (only === null || badge(recovery).name === only) && words.every((word) => searched(recovery).includes(word)));
   }
 
   /** Ignores the filter. */
@@ -182,8 +197,9 @@ function keyOf({id, node}) {
   return node === undefined ? id : `${id}\n${node}`;
 }
 
+/** The row, and the full names and cause, which it shortens. */
 function searched(recovery) {
-  recovery.searched ??= [recovery.topic, shortTopicName(recovery), subscriptionName(recovery), recovery.id, recovery.node, recovery.lastCause]
+  recovery.searched ??= [...Object.values(rowTexts(recovery)), recovery.topic, subscriptionName(recovery), recovery.id, recovery.lastCause]
     .filter(Boolean).join(" ").toLowerCase();
   return recovery.searched;
 }

@@ -48,7 +48,7 @@ export function recoveryUrl({id, node}, command) {
   return scope.name === "cluster" && node ? `api/v1/${path}?${new URLSearchParams({node})}` : `${base(node ?? scope.broker)}/${path}`;
 }
 
-/** For the history and the hanging transactions, which only brokers gather. */
+/** For the hanging transactions, which only brokers gather. */
 export function reportUrl(path) {
   return scope.broker !== null && scope.name !== "node" ? `api/v1/${path}?scope=brokers` : `${base(scope.broker)}/${path}`;
 }

@@ -1,7 +1,7 @@
 // The table of recoveries. It scrolls with the page, and only creates the rows that are visible.
 
 import {setText} from "./elements.js";
-import {badge, number, progressText, share, shortCause, shortSubscriptionName, shortTopicName, span, subscriptionName, timeLeft, waiting} from "./format.js";
+import {badge, progressText, rowTexts, share, span, subscriptionName} from "./format.js";
 
 const OVERSCAN = 6;
 
@@ -169,29 +169,29 @@ function fill(row, recovery, index, height, now) {
     element.style.transform = top;
     element.setAttribute("aria-rowindex", index + 2);
   }
-  const {name, label, mark} = badge(recovery);
+  const texts = rowTexts(recovery);
+  const {name, mark} = badge(recovery);
   if (cells.badge.dataset.phase !== name) {
     cells.badge.className = "phase";
     cells.badge.dataset.phase = name;
     element.dataset.phase = name;
     cells.badge.dataset.mark = mark;
-    setText(cells.badge, label);
+    setText(cells.badge, texts.phase);
   }
-  setText(cells.name, shortTopicName(recovery));
+  setText(cells.name, texts.topic);
   cells.topic.title = recovery.id;
-  setText(cells.subscription, shortSubscriptionName(recovery));
+  setText(cells.subscription, texts.subscription);
   cells.subscription.title = subscriptionName(recovery);
-  setText(cells.address, recovery.node ?? "");
+  setText(cells.address, texts.node);
   const done = share(recovery);
   cells.bar.hidden = done === null;
   cells.fill.style.transform = `scaleX(${done ?? 0})`;
-  const entries = progressText(recovery);
-  setText(cells.done, timeLeft(recovery) || entries);
-  cells.progress.title = entries;
-  setText(cells.attempts, number(recovery.attempts));
+  setText(cells.done, texts.progress);
+  cells.progress.title = progressText(recovery);
+  setText(cells.attempts, texts.attempts);
   setText(cells.retry, countdown(recovery, now));
-  setText(cells.gaps, recovery.gapCount === 0 ? "" : number(recovery.gapCount));
-  setText(cells.cause, waiting(recovery) || shortCause(recovery));
+  setText(cells.gaps, texts.gaps);
+  setText(cells.cause, texts.cause);
   cells.cause.title = recovery.lastCause ?? "";
 }
 
