@@ -13,6 +13,7 @@ public abstract sealed class LogException extends Exception
 
     private final transient LogGap gap;
     private final transient Set<LogPosition> scattered;
+    private boolean isCausedByProgram;
 
     LogException(String message, Throwable cause) {
         this(message, null, cause);
@@ -39,5 +40,15 @@ public abstract sealed class LogException extends Exception
      */
     public Set<LogPosition> scattered() {
         return scattered == null ? Set.of() : scattered;
+    }
+
+    /** Whether a function of the program has thrown the cause. A row of the policy for that cause then applies first. */
+    public boolean isCausedByProgram() {
+        return isCausedByProgram;
+    }
+
+    /** For the log that has created this failure, before it passes it on. */
+    public void markCausedByProgram() {
+        isCausedByProgram = true;
     }
 }

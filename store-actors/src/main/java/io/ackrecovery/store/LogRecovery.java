@@ -42,18 +42,15 @@ public interface LogRecovery {
      * @param skips what earlier recoveries have skipped; {@link ApprovedGaps#NONE} at first
      */
     static LogRecovery of(String logName, RecordHandler<?> handler, ApprovedGaps skips) {
-        return new OwnLogRecovery(logName, handler, skips);
+        return new OwnLogRecovery(logName, handler, skips, false);
     }
 
-    /** Returns a request to replay the log into this handler, which must not be shared with another request. */
+    /**
+     * Returns a request to replay the log into this handler, which must not be shared with another request. {@link #approved()}
+     * returns the skips that the recovery has made. A log that keeps skips stores them too.
+     */
     static LogRecovery of(String logName, RecordHandler<?> handler) {
-        record OfHandler(String logName, ApprovedGaps approved, RecordHandler<?> handler) implements LogRecovery {
-            @Override
-            public RecordHandler<?> records(StoreSettings settings) {
-                return handler;
-            }
-        }
-        return new OfHandler(logName, ApprovedGaps.NONE, handler);
+        return new OwnLogRecovery(logName, handler, ApprovedGaps.NONE, true);
     }
 
     /**
@@ -66,10 +63,19 @@ public interface LogRecovery {
                 request.logName(),
                 request.approved(),
                 request.approvedIfLost(),
+                skip -> noteSkip(request, skip),
                 request.records(settings),
                 logsOf(request, logs),
                 settings,
                 supervisor);
+    }
+
+    private static void noteSkip(LogRecovery request, ApprovedGaps skip) {
+        if (request instanceof LaterRecovery later) {
+            noteSkip(later.whole(), skip);
+        } else if (request instanceof OwnLogRecovery own) {
+            own.onSkipped(skip);
+        }
     }
 
     private static PendingAckLogs logsOf(LogRecovery request, PendingAckLogs logs) {

@@ -12,14 +12,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** A request whose skips the program stores. The replay's actor adds to them, and any thread may read them. */
+/** A request that knows the skips of its recovery. The replay's actor adds to them, and any thread may read them. */
 final class OwnLogRecovery implements LogRecovery {
 
     private final String logName;
     private final RecordHandler<?> handler;
     private final AtomicReference<ApprovedGaps> approved;
+    private final boolean logKeepsSkips;
 
-    OwnLogRecovery(String logName, RecordHandler<?> handler, ApprovedGaps earlier) {
+    /** @param logKeepsSkips false if the program stores them instead */
+    OwnLogRecovery(String logName, RecordHandler<?> handler, ApprovedGaps earlier, boolean logKeepsSkips) {
+        this.logKeepsSkips = logKeepsSkips;
         this.logName = Objects.requireNonNull(logName, "logName");
         this.handler = Objects.requireNonNull(handler, "handler");
         approved = new AtomicReference<>(Objects.requireNonNull(earlier, "skips"));
@@ -40,8 +43,15 @@ final class OwnLogRecovery implements LogRecovery {
         return handler;
     }
 
-    /** Keeps the skips in this request, so that a log in a test cannot remember what the real one forgets. */
+    void onSkipped(ApprovedGaps skip) {
+        approved.accumulateAndGet(skip, ApprovedGaps::and);
+    }
+
+    /** Skips that the program stores stay out of the log, so that one in a test cannot remember what the real one forgets. */
     PendingAckLogs withSkips(PendingAckLogs logs) {
+        if (logKeepsSkips) {
+            return logs;
+        }
         return new PendingAckLogs() {
             @Override
             public CompletionStage<PendingAckLog> open(String name, Set<Long> abandoned) {
@@ -65,7 +75,6 @@ final class OwnLogRecovery implements LogRecovery {
 
             @Override
             public CompletionStage<Void> approve(ApprovedGaps gaps) {
-                approved.accumulateAndGet(gaps, ApprovedGaps::and);
                 return CompletableFuture.completedFuture(null);
             }
         };

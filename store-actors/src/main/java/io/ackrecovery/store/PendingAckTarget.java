@@ -20,9 +20,9 @@ public interface PendingAckTarget {
      * Called from any thread, and the stage may complete on any thread. Must not block.
      *
      * <p>If the stage fails, or the method throws or returns null, the target's state is unknown: the replay ends with {@link
-     * ReplayTargetFailed} and cannot be repeated with this target. The same happens if the stage does not complete within {@code
-     * ack-recovery.store.apply-timeout}, unless {@link #withdraw} succeeds; then the replay is retried. To resume after
-     * failures of your own, see {@link io.ackrecovery.store.replay.RecordHandler#apply}.
+     * ReplayTargetFailed} and cannot be repeated with this target. If the stage does not complete within {@code
+     * ack-recovery.store.apply-timeout} and {@link #withdraw} succeeds, the replay is retried. Otherwise it stops, and a retry
+     * waits for that stage. To resume after failures of your own, see {@link io.ackrecovery.store.replay.RecordHandler#apply}.
      *
      * @param entries at least one, at most {@code ack-recovery.store.max-batch-entries}; immutable
      */

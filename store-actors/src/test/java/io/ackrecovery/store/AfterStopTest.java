@@ -185,10 +185,50 @@ class AfterStopTest {
         });
         Stopped stopped = expect(Stopped.class, log.recover(LogRecovery.of(NAME, broken)));
 
-        assertThat(errors.list).singleElement().asString().endsWith(". Start a new recovery, with a new target");
+        assertThat(errors.list)
+                .singleElement()
+                .asString()
+                .endsWith(". Close it, and start a new recovery with a new target");
         expect(Refused.class, service.retry(stopped));
         expect(Refused.class, service.skip(stopped));
         expect(Complete.class, log.recover(request(ApprovedGaps.NONE)));
+    }
+
+    @Test
+    void aStoppedRecoveryWhoseTargetHasEntriesKeepsItsIdUntilItIsClosed() {
+        poison = "c";
+        LogRecovery request = request(ApprovedGaps.NONE);
+        Stopped stopped = expect(Stopped.class, log.recover(request));
+        poison = "";
+
+        assertThat(expect(Refused.class, log.recover(request)).reason()).endsWith("with a new target");
+        expect(Complete.class, service.retry(stopped));
+        assertThat(applied).hasToString("abcdef");
+    }
+
+    @Test
+    void aRequestWithoutSkipsTellsWhatItsRecoveryHasSkipped() {
+        log.logs.deleteLedger(NAME, 2);
+        LogRecovery first = LogRecovery.of(NAME, RecordHandler.of(OwnLog::decode, this::apply));
+        expect(Partial.class, service.skip(expect(Stopped.class, log.recover(first))));
+        assertThat(first.approved().toText()).isEqualTo("1 2");
+        assertThat(service.recoveries(TIMEOUT).close(NAME)).succeedsWithin(TIMEOUT);
+
+        LogRecovery second = LogRecovery.of(NAME, RecordHandler.of(OwnLog::decode, this::apply));
+        expect(Partial.class, log.recover(second));
+        assertThat(second.approved()).as("the log has kept the skip").isEqualTo(first.approved());
+    }
+
+    @Test
+    void aSkipIsInTheRequestAlthoughTheLogDoesNotOpenAfterIt() {
+        log.logs.deleteLedger(NAME, 2);
+        log.logs.on(NAME, Call.OPEN, 2, Fault.fail(new LogRefused("wrong password", null)));
+        LogRecovery request = request(ApprovedGaps.NONE);
+
+        Stopped stopped = expect(Stopped.class, service.skip(expect(Stopped.class, log.recover(request))));
+
+        assertThat(stopped.gaps()).hasSize(1);
+        assertThat(request.approved().toText()).isEqualTo("1 2");
     }
 
     @Test

@@ -112,10 +112,19 @@ class BlockingApplierTest {
     @Test
     void aRecordThatHangsStopsTheRecoveryAndItsBatch() throws InterruptedException {
         try (OwnLog log = letters(IMPATIENT)) {
-            Outcome.Stopped stopped = expect(Outcome.Stopped.class, recover(log, pool, this::hangAtC));
-            expect(Outcome.Refused.class, log.service.retry(stopped));
+            expect(Outcome.Stopped.class, recover(log, pool, this::hangAtC));
             assertThat(appliedAfterRelease()).isEqualTo("abc");
         }
+    }
+
+    @Test
+    void aRetryGoesOnAfterARecordThatHasHung() {
+        try (OwnLog log = letters(IMPATIENT)) {
+            Outcome.Stopped stopped = expect(Outcome.Stopped.class, recover(log, pool, this::hangAtC));
+            released.countDown();
+            expect(Outcome.Complete.class, log.service.retry(stopped));
+        }
+        assertThat(applied).hasToString(LETTERS);
     }
 
     @ParameterizedTest

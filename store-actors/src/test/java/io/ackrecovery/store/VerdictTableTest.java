@@ -291,6 +291,10 @@ class VerdictTableTest {
                 arguments(REPEATING.with(Throwable.class, Rule.stop(), "all others"), "aaabc"),
                 arguments(REPEATING.with(Own.class, Rule.stop(), "permanent"), "a"),
                 arguments(STANDARD.with(Throwable.class, Rule.restart(), "all others"), "a"),
+                arguments(STANDARD.with(ReplayTargetFailed.class, Rule.restartOrSkip(), "may heal"), "a"),
+                arguments(STANDARD.with(ReplayTargetFailed.class, Rule.stop().withConfirmations(1), "twice"), "a"),
+                arguments(
+                        STANDARD.with(ReplayTargetFailed.class, Rule.complete().withConfirmations(1), "twice"), "a"),
                 arguments(
                         FailurePolicy.builder()
                                 .on(Throwable.class, Rule.restart(), "all")
@@ -303,6 +307,18 @@ class VerdictTableTest {
     void onlyAnExplicitRestartRepeatsABatch(FailurePolicy policy, String records) {
         recover(policy, handler(Way.RETURNED_BARE, "b"));
         assertThat(String.join("", applied)).isEqualTo(records);
+    }
+
+    @Test
+    void aRowThatStopsAllowsNoRetryOfABatchInDoubt() {
+        causeOfStop(STANDARD.with(ReplayTargetFailed.class, Rule.stop(), "ask"), handler(Way.RETURNED_BARE, "b"));
+        assertThat(retry()).isInstanceOf(RecoverySupervisor.Rejected.class);
+    }
+
+    @Test
+    void aRowCanAcceptABatchInDoubtAsPartial() {
+        FailurePolicy accepting = STANDARD.with(ReplayTargetFailed.class, Rule.complete(), "enough");
+        assertThat(recover(accepting, handler(Way.RETURNED_BARE, "b"))).isInstanceOf(Outcome.Partial.class);
     }
 
     @Test

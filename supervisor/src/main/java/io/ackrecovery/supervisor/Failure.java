@@ -1,5 +1,6 @@
 package io.ackrecovery.supervisor;
 
+import io.ackrecovery.supervisor.internal.ProgramFailure;
 import io.ackrecovery.supervisor.internal.TargetFailure;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.policy.FailurePolicy;
@@ -50,6 +51,15 @@ record Failure(
         if (report.cause() instanceof TargetFailure target) {
             return returned(report, target, traits, policy);
         }
+        if (report.cause() instanceof ProgramFailure function) {
+            return new Failure(
+                    function.under(policy),
+                    Optional.of(function.thrown()),
+                    Optional.empty(),
+                    Optional.empty(),
+                    traits,
+                    report.storage());
+        }
         return new Failure(
                 report.cause(),
                 Optional.ofNullable(report.cause()),
@@ -59,7 +69,10 @@ record Failure(
                 report.storage());
     }
 
-    /** Only a row for the wrapper's own class lets a recovery go on at an unknown position; a catch-all does not. */
+    /**
+     * At an unknown position, only two rows for the wrapper's own class let a recovery go on: a restart repeats the batch,
+     * and a plain complete accepts it as it is. A batch that is still running is no obstacle, because the next attempt waits for it.
+     */
     private static Failure returned(
             RecoveryReport.Failed report, TargetFailure target, Set<Trait> traits, FailurePolicy policy) {
         Throwable wrapper = report.cause();
@@ -71,7 +84,9 @@ record Failure(
                 && policy.listedClassOf(own)
                         .filter(listed -> !(repeatsBatches && listed.isInstance(wrapper)))
                         .isPresent();
-        boolean mayGoOn = target.isPositionKnown() || (ownRuleApplies ? repeatsBatches : wrapperListed);
+        boolean acceptsBatch =
+                wrapperListed && !ownRuleApplies && policy.ruleFor(wrapper).equals(Rule.complete());
+        boolean mayGoOn = target.isPositionKnown() || target.isBatchRunning() || repeatsBatches || acceptsBatch;
         return new Failure(
                 ownRuleApplies ? own : wrapper,
                 Optional.ofNullable(wrapper.getCause()),
@@ -125,8 +140,23 @@ record Failure(
         return traits.contains(Trait.APPROVED);
     }
 
+    /** Whether a recovery that this failure has stopped must refuse a retry or skip. */
+    boolean leavesTargetUnknown(FailurePolicy policy) {
+        return obstacle.isPresent()
+                || (policy.ruleFor(cause).targetUnknown() && runningBatch().isEmpty());
+    }
+
+    private Optional<TargetFailure> runningBatch() {
+        return batchInDoubt.filter(TargetFailure::isBatchRunning);
+    }
+
     /** Returns the cause with which the recovery stops if it cannot carry out this verdict; empty if it can. */
     Optional<Throwable> objectionTo(Verdict verdict) {
+        if (verdict instanceof Verdict.Complete && runningBatch().isPresent()) {
+            return runningBatch()
+                    .map(target -> target.withMessage(
+                            "cannot complete, because a batch may still take effect: " + cause.getMessage()));
+        }
         if (verdict instanceof Verdict.Stop || obstacle.isEmpty()) {
             return Optional.empty();
         }

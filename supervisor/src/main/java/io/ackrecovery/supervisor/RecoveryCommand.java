@@ -13,7 +13,8 @@ public sealed interface RecoveryCommand {
      * carry this attempt's number. Drop results of earlier attempts.
      *
      * @param attempt 1 for the first, increasing
-     * @param skipLoss continue without the unreadable data that caused the last failure; only set if that failure was reported as skippable
+     * @param skipLoss continue without the unreadable data that caused the last failure; only set if that failure was reported as skippable.
+     *     The outcome is then partial; report {@link RecoveryReport.Skipped} to name the gap
      */
     record BeginAttempt(int attempt, boolean skipLoss) implements RecoveryCommand {}
 

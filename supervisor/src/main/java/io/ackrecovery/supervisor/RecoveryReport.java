@@ -117,6 +117,7 @@ public sealed interface RecoveryReport {
 
     /**
      * The recovery has ended with these gaps. After {@link RecoveryCommand.AcceptPartial} it may have ended before the last entry.
+     * The outcome also has each gap that was reported as {@link Skipped}, and one of unknown size for each skip that has neither.
      *
      * @param end the position of the last entry, if the recovery has reached it
      */

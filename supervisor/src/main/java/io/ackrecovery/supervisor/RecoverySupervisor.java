@@ -121,8 +121,8 @@ public final class RecoverySupervisor {
 
     /**
      * Starts a recovery. The reply is its final outcome. Since transient failures are retried, the reply can take as long as an outage
-     * lasts. Refused if a recovery with this id is active or recovered. Replaces a stopped recovery. If the earlier recovery is closing,
-     * waits until it has closed.
+     * lasts. Refused while another recovery has this id, unless that one has stopped before its target received an entry: it is then
+     * replaced. If the earlier recovery is closing, waits until it has closed.
      *
      * @param id any text, unique among the recoveries of this supervisor
      * @param request passed to the {@link RecoveryFactory}; must have the type that the factory expects

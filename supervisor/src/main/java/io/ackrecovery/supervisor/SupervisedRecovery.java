@@ -5,11 +5,13 @@ import io.ackrecovery.supervisor.RecoverySupervisor.Resume;
 import io.ackrecovery.supervisor.policy.AttemptGivenUp;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.policy.Verdict;
+import io.ackrecovery.supervisor.status.Gap;
 import io.ackrecovery.supervisor.status.Outcome;
 import io.ackrecovery.supervisor.status.Progress;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import io.ackrecovery.supervisor.status.RecoveryStatus;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -27,6 +29,7 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
     private final Attempts attempts;
     private final Verdicts verdicts;
     private final FailureRecord failures = new FailureRecord();
+    private final OrderedSkips skips = new OrderedSkips();
     private final TimeLeft timeLeft = new TimeLeft();
     private R request;
     private ActorRef<Outcome> replyTo;
@@ -67,6 +70,9 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
         if (child != null || spawnChild()) {
             waitingFor = null;
             gapsBefore = replayed.gaps().size();
+            if (attempts.skipsLoss()) {
+                skips.onOrdered(failures.lastCause());
+            }
             child.tell(attempts.begin());
         }
     }
@@ -109,17 +115,27 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
         } else if (report instanceof RecoveryReport.Parked parked) {
             onParked(parked);
         } else if (report instanceof RecoveryReport.Skipped skipped) {
+            skips.onReported();
             replayed = replayed.with(skipped.gap());
             setup.observer().skipped(id, skipped.gap());
-        } else if (report instanceof RecoveryReport.Failed given && given.cause() instanceof AttemptGivenUp) {
-            attempts.onGivenUp(given.cause());
-        } else if (report instanceof RecoveryReport.Failed deferred && AttemptGivenUp.isCauseOf(deferred.cause())) {
-            attempts.onDeferred(deferred.cause());
         } else if (report instanceof RecoveryReport.Failed failed) {
-            boolean progressed = failed.progressed() || replayed.gaps().size() > gapsBefore;
-            onFailed(Failure.reported(failed, progressed, setup.policy()));
+            onReportedFailure(failed);
         } else if (report instanceof RecoveryReport.Recovered recovered) {
-            onRecovered(new ReplayProgress(recovered.progress(), recovered.gaps()), recovered.end());
+            List<Gap> gaps = skips.merge(skips.onAttemptEnded(replayed).gaps(), recovered.gaps());
+            onRecovered(new ReplayProgress(recovered.progress(), gaps), recovered.end());
+        }
+    }
+
+    private void onReportedFailure(RecoveryReport.Failed failed) {
+        // Only a gap that the actor has reported is progress.
+        boolean progressed = failed.progressed() || replayed.gaps().size() > gapsBefore;
+        replayed = skips.onAttemptEnded(replayed);
+        if (failed.cause() instanceof AttemptGivenUp) {
+            attempts.onGivenUp(failed.cause());
+        } else if (AttemptGivenUp.isCauseOf(failed.cause())) {
+            attempts.onDeferred(failed.cause());
+        } else {
+            onFailed(Failure.reported(failed, progressed, setup.policy()));
         }
     }
 
@@ -148,16 +164,14 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
         } else if (verdict instanceof Verdict.Complete) {
             complete(cause);
         } else {
-            stop(
-                    cause,
-                    failure.obstacle().isPresent()
-                            || setup.policy().ruleFor(failure.cause()).targetUnknown());
+            stop(cause, failure.leavesTargetUnknown(setup.policy()));
         }
     }
 
     private void restart(Failure failure, Duration backoff) {
         if (child == null) {
             replayed = ReplayProgress.NONE;
+            skips.forget();
         }
         gate.backOff(backoff, attempts.number());
         if (failure.unlistedCrash()) {
@@ -185,44 +199,50 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
         end(replayed.stopped(id, cause));
     }
 
+    /** A new recovery starts at the first entry. It can take the place of this one only if nothing would be applied twice. */
+    boolean isReplaceable() {
+        return gate.isIn(RecoveryPhase.STOPPED) && replayed.isTargetUntouched();
+    }
+
+    private Optional<String> reasonNotToResume() {
+        return RejectionReasons.forResume(gate, failures, child != null);
+    }
+
     private boolean canRetry() {
-        return RejectionReasons.forResume(gate, failures, child != null) == null;
+        return reasonNotToResume().isEmpty();
     }
 
     private boolean canSkip() {
         return canRetry()
-                && RejectionReasons.forSkip(failures, replayed, setup.settings().maxGaps()) == null;
+                && RejectionReasons.forSkip(failures, replayed, setup.settings().maxGaps())
+                        .isEmpty();
     }
 
-    /** Starts another attempt. Returns null, or why that is not possible. */
-    String retry() {
-        String rejection = RejectionReasons.forResume(gate, failures, child != null);
-        if (rejection == null) {
+    /** Starts another attempt, or returns why that is not possible. */
+    Optional<String> retry() {
+        Optional<String> rejection = reasonNotToResume();
+        if (rejection.isEmpty()) {
             resume(false);
         }
         return rejection;
     }
 
-    /** Continues without the lost data if {@code namedCause} is still the last failure. Returns null, or why that is not possible. */
-    String skip(String namedCause) {
-        String rejection = RejectionReasons.forResume(gate, failures, child != null);
-        if (rejection == null) {
-            rejection = RejectionReasons.forNamedSkip(
-                    failures, namedCause, replayed, setup.settings().maxGaps());
-        }
-        if (rejection == null) {
+    /** Continues without the lost data if {@code namedCause} is still the last failure, or returns why that is not possible. */
+    Optional<String> skip(String namedCause) {
+        Optional<String> rejection = reasonNotToResume()
+                .or(() -> RejectionReasons.forNamedSkip(
+                        failures, namedCause, replayed, setup.settings().maxGaps()));
+        if (rejection.isEmpty()) {
             resume(true);
         }
         return rejection;
     }
 
-    /** Retries or skips, and sends the next outcome. Returns null, or why that is not possible. */
-    String resumeAfter(Resume command) {
-        String rejection = RejectionReasons.forStop(command.stopped(), gate, failures, replayed);
-        if (rejection == null) {
-            rejection = command.skip() ? skip(null) : retry();
-        }
-        if (rejection == null) {
+    /** Retries or skips, and sends the next outcome; or returns why that is not possible. */
+    Optional<String> resumeAfter(Resume command) {
+        Optional<String> rejection = RejectionReasons.forStop(command.stopped(), gate, failures, replayed)
+                .or(() -> command.skip() ? skip(null) : retry());
+        if (rejection.isEmpty()) {
             replyTo = command.replyTo();
         }
         return rejection;

@@ -107,13 +107,18 @@ final class SupervisorBehavior<R> extends AbstractBehavior<Command> {
     }
 
     private void replace(SupervisedRecovery<R> supervised, Recover<R> recover) {
-        if (supervised.phase() == RecoveryPhase.STOPPED) {
+        if (supervised.isReplaceable()) {
             PendingClose<R> closing = close(recover.id(), supervised);
             if (closing == null) {
                 start(recover);
             } else {
                 closing.setSuccessor(recover);
             }
+        } else if (supervised.phase() == RecoveryPhase.STOPPED) {
+            refuse(
+                    recover,
+                    "'" + recover.id() + "' has stopped after its target received entries; continue it,"
+                            + " or close it and start it again with a new target");
         } else if (supervised.phase() == RecoveryPhase.RECOVERED) {
             refuse(recover, "'" + recover.id() + "' is already recovered");
         } else {
@@ -192,27 +197,27 @@ final class SupervisorBehavior<R> extends AbstractBehavior<Command> {
     }
 
     private Behavior<Command> command(
-            String id, ActorRef<CommandReply> replyTo, Function<SupervisedRecovery<R>, String> command) {
-        String rejection = carryOut(id, command);
-        replyTo.tell(rejection == null ? new Accepted(id) : new Rejected(id, rejection));
+            String id, ActorRef<CommandReply> replyTo, Function<SupervisedRecovery<R>, Optional<String>> command) {
+        carryOut(id, command)
+                .ifPresentOrElse(
+                        rejection -> replyTo.tell(new Rejected(id, rejection)), () -> replyTo.tell(new Accepted(id)));
         return this;
     }
 
     private Behavior<Command> onResume(Resume message) {
         String id = message.stopped().id();
-        String rejection = carryOut(id, recovery -> recovery.resumeAfter(message));
-        if (rejection != null) {
-            message.replyTo().tell(new Outcome.Refused(id, rejection));
-        }
+        carryOut(id, recovery -> recovery.resumeAfter(message))
+                .ifPresent(rejection -> message.replyTo().tell(new Outcome.Refused(id, rejection)));
         return this;
     }
 
-    /** Returns null, or why the command has changed nothing. */
-    private String carryOut(String id, Function<SupervisedRecovery<R>, String> command) {
+    /** Returns why the command has changed nothing; empty if it was carried out. */
+    private Optional<String> carryOut(String id, Function<SupervisedRecovery<R>, Optional<String>> command) {
         if (recoveries.get(id) instanceof SupervisedRecovery<R> supervised) {
             return command.apply(supervised);
         }
-        return recoveries.get(id) instanceof PendingClose<R> ? "the recovery is closing" : "no such recovery";
+        return Optional.of(
+                recoveries.get(id) instanceof PendingClose<R> ? "the recovery is closing" : "no such recovery");
     }
 
     private Behavior<Command> onLease(Lease message) {

@@ -106,7 +106,6 @@ final class Verdicts {
     private Optional<String> reasonNotToSkip(Failure failure, ReplayProgress replayed) {
         return attempts.skipsLoss() && !failure.progressed()
                 ? Optional.of("the skip made no progress: " + failures.lastCause())
-                : Optional.ofNullable(RejectionReasons.forSkip(
-                        failures, replayed, setup.settings().maxGaps()));
+                : RejectionReasons.forSkip(failures, replayed, setup.settings().maxGaps());
     }
 }

@@ -73,12 +73,14 @@ class RecoverySupervisorCrashTest {
     }
 
     @Test
-    void afterACrashOnlyCloseAndRecoverAreAccepted() {
+    void afterACrashOnlyACloseFreesTheId() {
         supervisor.recover("a");
         supervisor.progress("a", 1, 1);
         supervisor.childThrows("a", crash);
         assertThat(supervisor.retry("a")).isInstanceOf(Rejected.class);
         assertThat(supervisor.skip("a")).isInstanceOf(Rejected.class);
+        assertThat(supervisor.recover("a").receiveMessage()).isInstanceOf(Outcome.Refused.class);
+        supervisor.close("a");
         TestInbox<Outcome> second = supervisor.recover("a");
         supervisor.recovered("a", 1);
         assertThat(second.receiveMessage()).isInstanceOf(Outcome.Complete.class);

@@ -64,7 +64,8 @@ public final class PlainLedgerLogs implements PendingAckLogs {
 
     /**
      * @param ledgers returns the ids of the log with this name, oldest first, or null if there is no such log. The ids
-     *     must grow. A recovery reads the ledgers of its first open that succeeds. Must not block
+     *     must grow. A recovery reads the ledgers of its first open that succeeds. Must not block. If it throws,
+     *     the policy's row for that exception applies; without one, it is classified like those of BookKeeper
      */
     public PlainLedgerLogs(
             BookKeeper client,
@@ -101,13 +102,15 @@ public final class PlainLedgerLogs implements PendingAckLogs {
     private CompletionStage<PendingAckLog> openUpTo(String name, Set<Long> abandoned, long lastId) {
         Set<Long> ledgersToSkip = Set.copyOf(abandoned);
         return Stages.classified(
-                Stages.call(() -> {
-                    List<Long> ids = ledgers.apply(name);
-                    return hasOtherOwner(ids, lastId)
-                            ? failedFuture(fenced(name, lastId))
-                            : open(name, ids, ledgersToSkip);
-                }),
+                list(name, "open")
+                        .thenCompose(ids -> hasOtherOwner(ids, lastId)
+                                ? failedFuture(fenced(name, lastId))
+                                : open(name, ids, ledgersToSkip)),
                 FailureContext.of(name, "open"));
+    }
+
+    private CompletableFuture<@Nullable List<Long>> list(String name, String operation) {
+        return Stages.ofProgram(() -> ledgers.apply(name), FailureContext.of(name, operation));
     }
 
     private boolean hasOtherOwner(@Nullable List<Long> ids, long lastId) {
@@ -215,11 +218,13 @@ public final class PlainLedgerLogs implements PendingAckLogs {
 
         @Override
         public CompletionStage<Void> confirmOwned() {
+            String operation = "confirm its ownership";
             return whileOpen(
-                    "confirm its ownership",
-                    () -> hasOtherOwner(ledgers.apply(name()), lastId)
-                            ? failedFuture(fenced(name(), lastId))
-                            : completedFuture(null));
+                    operation,
+                    () -> list(name(), operation)
+                            .thenCompose(ids -> hasOtherOwner(ids, lastId)
+                                    ? failedFuture(fenced(name(), lastId))
+                                    : completedFuture(null)));
         }
 
         @Override

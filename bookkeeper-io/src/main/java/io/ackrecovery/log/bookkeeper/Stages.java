@@ -39,6 +39,19 @@ public final class Stages {
         }
     }
 
+    /** Calls a function of the program. Its exception is classified, and marked so that the program's policy can overrule that. */
+    static <T> CompletableFuture<T> ofProgram(Supplier<T> function, FailureContext context) {
+        try {
+            return CompletableFuture.completedFuture(function.get());
+        } catch (Throwable thrown) {
+            LogException failure = classify(thrown, context);
+            if (!(FailureClassifier.unwrap(thrown) instanceof LogException)) {
+                failure.markCausedByProgram();
+            }
+            return CompletableFuture.failedFuture(failure);
+        }
+    }
+
     /** Returns the same result, but maps a failure to an unwrapped {@link LogException}. */
     public static <T> CompletableFuture<T> classified(CompletionStage<T> stage, FailureContext context) {
         CompletableFuture<T> answer = new CompletableFuture<>();

@@ -1,6 +1,7 @@
 package io.ackrecovery.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.ackrecovery.it.support.Bookies;
 import io.ackrecovery.it.support.Expect;
@@ -12,6 +13,7 @@ import io.ackrecovery.it.support.WrittenEntries;
 import io.ackrecovery.store.replay.ReplayTargetFailed;
 import io.ackrecovery.supervisor.RecoverySupervisor;
 import io.ackrecovery.supervisor.status.Outcome;
+import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -47,8 +49,7 @@ class TargetIT {
                 Arguments.of("fails", failing(new IllegalStateException("on purpose"))),
                 Arguments.of("throws", throwing(new IllegalStateException("on purpose"))),
                 Arguments.of("throws an Error", throwing(new AssertionError())),
-                Arguments.of("answers null", (Supplier<CompletionStage<Void>>) () -> null),
-                Arguments.of("never answers", (Supplier<CompletionStage<Void>>) CompletableFuture::new));
+                Arguments.of("answers null", (Supplier<CompletionStage<Void>>) () -> null));
     }
 
     @ParameterizedTest(name = "a target that {0}")
@@ -72,13 +73,35 @@ class TargetIT {
     }
 
     @Test
-    void aNewTargetCanRecoverAStoppedLog() throws Exception {
+    @Tag("I2")
+    void aRetryGoesOnAfterABatchThatHasTimedOut() throws Exception {
+        WrittenEntries written = bookies.write(200, 101);
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        RecordingTarget target = new RecordingTarget().holdUntil(3, released);
+        try (TestSupervisor supervisor =
+                new TestSupervisor(bookies.broker(), SMALL_BATCHES, "ack-recovery.store.apply-timeout = 1s")) {
+            Outcome.Stopped stopped = Expect.outcome(supervisor.recover(written.log(), target), Outcome.Stopped.class);
+            assertThat(stopped.cause()).isInstanceOf(ReplayTargetFailed.class);
+            assertThat(supervisor.skip(written.log())).isInstanceOf(RecoverySupervisor.Rejected.class);
+
+            released.complete(null);
+            assertThat(supervisor.retry(written.log())).isInstanceOf(RecoverySupervisor.Accepted.class);
+
+            await().atMost(Pause.TIMEOUT).until(() -> supervisor.isIn(written.log(), RecoveryPhase.RECOVERED));
+            Expect.allApplied(target, written);
+        }
+    }
+
+    @Test
+    void aNewTargetCanRecoverAStoppedLogAfterItsClose() throws Exception {
         WrittenEntries written = bookies.write(200, 101);
         RecordingTarget second = new RecordingTarget();
         try (TestSupervisor supervisor = new TestSupervisor(bookies.broker(), SMALL_BATCHES)) {
             RecordingTarget first = new RecordingTarget().replaceApply(2, failing(new IllegalStateException()));
             Expect.outcome(supervisor.recover(written.log(), first), Outcome.Stopped.class);
+            Expect.outcome(supervisor.recover(written.log(), second), Outcome.Refused.class);
 
+            supervisor.closeRecovery(written.log());
             Expect.outcome(supervisor.recover(written.log(), second), Outcome.Complete.class);
 
             Expect.allApplied(second, written);

@@ -1,9 +1,12 @@
 package io.ackrecovery.store.replay;
 
 import io.ackrecovery.log.LogClosed;
+import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogFenced;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.supervisor.RecoveryReport;
+import io.ackrecovery.supervisor.internal.ProgramFailure;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.actor.typed.Behavior;
 
@@ -13,20 +16,29 @@ import org.apache.pekko.actor.typed.Behavior;
  */
 final class AwaitingVerdict extends AwaitingPermit {
 
-    private AwaitingVerdict(Setup setup, Replay replay, int attempt) {
-        super(setup, replay, attempt);
+    private AwaitingVerdict(Setup setup, Replay replay, int attempt, Optional<LateBatch<?>> late) {
+        super(setup, replay, attempt, late);
     }
 
     static Behavior<Message> enter(Setup setup, Replay replay, int attempt, Throwable cause) {
+        return enter(setup, replay, attempt, cause, Optional.empty());
+    }
+
+    /** @param late the next attempt must wait for it */
+    static Behavior<Message> enter(
+            Setup setup, Replay replay, int attempt, Throwable cause, Optional<LateBatch<?>> late) {
         setup.cancelDeadlines();
         replay.attemptFailed();
         if (cause instanceof LogFenced || cause instanceof LogClosed) {
             replay.slot().close();
         }
         Set<String> bookies = cause instanceof LogUnavailable unavailable ? unavailable.bookies() : Set.of();
+        Throwable reported = cause instanceof LogException failure && failure.isCausedByProgram()
+                ? new ProgramFailure(failure.getCause(), failure)
+                : cause;
         setup.report(new RecoveryReport.Failed(
-                setup.id(), attempt, cause, replay.progressed(), replay.canSkip(), replay.isApproved(), bookies));
-        return new AwaitingVerdict(setup, replay, attempt);
+                setup.id(), attempt, reported, replay.progressed(), replay.canSkip(), replay.isApproved(), bookies));
+        return new AwaitingVerdict(setup, replay, attempt, late);
     }
 
     @Override

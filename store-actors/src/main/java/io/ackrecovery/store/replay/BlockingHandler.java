@@ -45,7 +45,7 @@ final class BlockingHandler<R> implements RecordHandler<R> {
 
     @Override
     public CompletionStage<Void> apply(List<R> records) {
-        // A policy can restart after a record has hung. That record must not land after later ones.
+        // A record of a closed recovery can still hang. It must not land after those of the next one.
         if (current != null && current.isApplying() && !task.isDone()) {
             return CompletableFuture.failedFuture(
                     new PartlyApplied(0, new ReplayTargetBusy("a record of an earlier batch is still being applied")));
@@ -69,7 +69,10 @@ final class BlockingHandler<R> implements RecordHandler<R> {
 
     /** After an {@code Error}, the turn stays open, because the effect of that record is unknown. */
     private void applyInOrder(List<R> records, Turns turns) {
-        for (int index = 0; index < records.size() && turns.begin(); index++) {
+        for (int index = 0; index < records.size(); index++) {
+            if (!turns.begin()) {
+                throw new PartlyApplied(index, new ReplayTargetBusy("the rest of the batch was abandoned"));
+            }
             try {
                 applier.apply(records.get(index));
             } catch (Exception failure) {

@@ -4,7 +4,9 @@ import io.ackrecovery.log.LogBatch;
 import io.ackrecovery.supervisor.RecoveryReport;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +18,8 @@ final class CurrentBatch<R> {
     private final int attempt;
     private final RecordHandler<R> records;
     private @Nullable DecodedBatch<R> batch;
+    private @Nullable CompletionStage<Void> stage;
+    private Optional<LateBatch<?>> late = Optional.empty();
 
     CurrentBatch(Setup setup, Replay replay, int attempt, RecordHandler<R> records) {
         this.setup = setup;
@@ -26,6 +30,11 @@ final class CurrentBatch<R> {
 
     boolean isApplying() {
         return batch != null;
+    }
+
+    /** The batch that has timed out in this attempt, unless it was withdrawn. */
+    Optional<LateBatch<?>> late() {
+        return late;
     }
 
     Stream<LogBatch> held() {
@@ -41,8 +50,9 @@ final class CurrentBatch<R> {
         replay.handedOver(next.records().size());
         reportProgress();
         setup.startDeadline(Message.Awaited.APPLY, setup.settings().applyTimeout());
+        stage = Calls.guarded(() -> records.apply(next.records()));
         Calls.pipeTo(
-                Calls.guarded(() -> records.apply(next.records())),
+                stage,
                 setup.self(),
                 done -> new Message.Applied(attempt),
                 cause -> new Message.ApplyFailed(attempt, cause));
@@ -55,12 +65,32 @@ final class CurrentBatch<R> {
 
     ReplayTargetFailed onFailed(Throwable thrown) {
         DecodedBatch<R> ended = end();
+        OptionalInt applied = appliedBefore(thrown, ended);
+        applied.ifPresent(count -> {
+            replay.onRejected(ended.gapAt(count));
+            countApplied(ended, count);
+        });
+        return targetFailed(thrown, applied.isPresent());
+    }
+
+    /**
+     * For the answer to a batch of an earlier attempt. A failure at a known position gets no verdict: the timeout has had
+     * one, and that record comes again.
+     */
+    Optional<ReplayTargetFailed> countLate(DecodedBatch<R> ended, Optional<Throwable> failure) {
+        OptionalInt applied = failure.map(thrown -> appliedBefore(thrown, ended))
+                .orElse(OptionalInt.of(ended.records().size()));
+        applied.ifPresent(count -> countApplied(ended, count));
+        return failure.filter(thrown -> applied.isEmpty()).map(thrown -> targetFailed(thrown, false));
+    }
+
+    /** How many records of the batch were applied before this failure; empty if it does not say. */
+    private static OptionalInt appliedBefore(Throwable thrown, DecodedBatch<?> ended) {
         int applied = thrown instanceof PartlyApplied partly ? partly.applied() : -1;
-        boolean positionKnown = applied >= 0 && applied < ended.records().size();
-        if (positionKnown) {
-            replay.onRejected(ended.gapAt(applied));
-            countApplied(ended, applied);
-        }
+        return applied >= 0 && applied < ended.records().size() ? OptionalInt.of(applied) : OptionalInt.empty();
+    }
+
+    private ReplayTargetFailed targetFailed(Throwable thrown, boolean positionKnown) {
         Throwable cause = thrown instanceof PartlyApplied ? Causes.unwrap(thrown.getCause()) : thrown;
         String what = "target failed to apply entries of log " + setup.logName() + ": " + Causes.text(cause);
         return new ReplayTargetFailed(what, cause, positionKnown);
@@ -76,14 +106,23 @@ final class CurrentBatch<R> {
     }
 
     Throwable onOverdue() {
-        String late = "target did not apply entries of log " + setup.logName() + " within "
-                + Setup.text(setup.settings().applyTimeout());
         if (withdraw()) {
-            return new ReplayTargetBusy(late);
+            return new ReplayTargetBusy(overdueText(setup));
         }
         BlockingHandler.abandon(records);
-        end();
-        return new ReplayTargetFailed(late, null);
+        // The answer that is piped already has the number of this attempt, so a later attempt would drop it.
+        Calls.pipeTo(
+                Objects.requireNonNull(stage),
+                setup.self(),
+                done -> new Message.LateAnswer(Optional.empty()),
+                cause -> new Message.LateAnswer(Optional.of(cause)));
+        late = Optional.of(new LateBatch<>(records, end()));
+        return ReplayTargetFailed.stillRunning(overdueText(setup));
+    }
+
+    static String overdueText(Setup setup) {
+        return "target did not apply entries of log " + setup.logName() + " within "
+                + Setup.text(setup.settings().applyTimeout());
     }
 
     /** Takes back the entries that the target has not applied yet. False if there is no batch, or the target cannot. */
@@ -96,6 +135,7 @@ final class CurrentBatch<R> {
     private DecodedBatch<R> end() {
         DecodedBatch<R> ended = Objects.requireNonNull(batch);
         batch = null;
+        stage = null;
         setup.cancelDeadline(Message.Awaited.APPLY);
         setup.cancelDeadline(Message.Awaited.OVERDRAFT);
         return ended;

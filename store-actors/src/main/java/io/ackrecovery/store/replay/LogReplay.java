@@ -6,6 +6,7 @@ import io.ackrecovery.log.PendingAckLogs;
 import io.ackrecovery.supervisor.RecoveryCommand;
 import io.ackrecovery.supervisor.RecoveryReport;
 import io.ackrecovery.supervisor.status.Gap;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.BehaviorInterceptor;
@@ -31,6 +32,7 @@ public final class LogReplay {
      * @param logName passed to {@code logs}; two replays must not use the same log at the same time
      * @param approved gaps that may be skipped without asking, in addition to those stored with the log
      * @param approvedIfLost the same, unless they are only unavailable
+     * @param skips gets the approval of each skip, on the actor's thread
      * @param records must not be shared with another replay
      */
     public static Behavior<RecoveryCommand> create(
@@ -38,12 +40,13 @@ public final class LogReplay {
             String logName,
             ApprovedGaps approved,
             ApprovedGaps approvedIfLost,
+            Consumer<ApprovedGaps> skips,
             RecordHandler<?> records,
             PendingAckLogs logs,
             StoreSettings settings,
             ActorRef<RecoveryReport> supervisor) {
         Behavior<Message> replay = Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-            Setup setup = new Setup(id, logName, records, logs, settings, supervisor, context.getSelf(), timers);
+            Setup setup = new Setup(id, logName, records, skips, logs, settings, supervisor, context.getSelf(), timers);
             return AwaitingPermit.initial(
                     setup,
                     new Replay(

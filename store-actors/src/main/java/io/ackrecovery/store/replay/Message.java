@@ -62,6 +62,9 @@ sealed interface Message {
 
     record ApplyFailed(int attempt, Throwable cause) implements BatchAnswer {}
 
+    /** The answer to a {@link LateBatch}, for whichever attempt is the current one. */
+    record LateAnswer(Optional<Throwable> failure) implements Message {}
+
     record OwnershipConfirmed(int attempt) implements LogAnswer {}
 
     record ConfirmFailed(int attempt, Throwable cause) implements AttemptAnswer {}

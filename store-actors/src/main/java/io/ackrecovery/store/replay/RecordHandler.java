@@ -45,7 +45,7 @@ public interface RecordHandler<R> {
     /**
      * Like {@link #of}, for an applier that blocks. It runs on the executor, in order and one batch at a time, however
      * many threads that has. {@code apply-timeout} then limits the time in which no record is applied. Once a close has completed, or after
-     * that timeout, only the record that has begun can still take effect. The decoder must not block.
+     * that timeout, only the record that has begun can still take effect; a retry goes on after it. The decoder must not block.
      */
     static <R> RecordHandler<R> blocking(Decoder<R> decoder, Applier<R> applier, Executor executor) {
         return new BlockingHandler<>(decoder, applier, Objects.requireNonNull(executor, "executor"));
@@ -62,6 +62,9 @@ public interface RecordHandler<R> {
      * <p>If the stage fails or the method throws, the rule for the class of that failure applies; for a class without a
      * row, that of {@link ReplayTargetFailed}. Wrap the failure in {@link PartlyApplied}, which withdraws the rest of
      * the batch. Otherwise the target's state is unknown, and the recovery cannot resume.
+     *
+     * <p>If the stage outlasts {@code apply-timeout} and nothing can be withdrawn, the attempt fails with {@link
+     * ReplayTargetFailed}. The next one waits for the stage.
      *
      * @param records at least one, immutable
      */

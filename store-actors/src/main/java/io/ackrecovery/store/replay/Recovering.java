@@ -70,6 +70,9 @@ final class Recovering<R> extends ReplayPhase {
             return this;
         }
         memory.endAttempt();
+        if (target.late().isPresent()) {
+            return AwaitingVerdict.enter(setup, replay, attempt, failure, target.late());
+        }
         return failure == null
                 ? ConfirmingOwnership.atEnd(setup, replay, attempt)
                 : Gaps.afterFailure(this, failure, reads, deadline.wasHeldBack());
@@ -113,6 +116,8 @@ final class Recovering<R> extends ReplayPhase {
             target.onApplied();
         } else if (message instanceof Message.ApplyFailed failed && target.isApplying()) {
             discardRest(target.onFailed(failed.cause()));
+        } else if (message instanceof Message.LateAnswer answer) {
+            target.late().ifPresent(late -> late.onAnswer(answer));
         } else {
             // A read or a batch can still be answered after it has timed out or was given up.
             return message instanceof Message.BatchAnswer ? this : Behaviors.unhandled();

@@ -1,8 +1,10 @@
 package io.ackrecovery.store.replay;
 
+import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.PendingAckLogs;
 import io.ackrecovery.supervisor.RecoveryReport;
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
@@ -11,6 +13,7 @@ record Setup(
         String id,
         String logName,
         RecordHandler<?> records,
+        Consumer<ApprovedGaps> skips,
         PendingAckLogs logs,
         StoreSettings settings,
         ActorRef<RecoveryReport> supervisor,

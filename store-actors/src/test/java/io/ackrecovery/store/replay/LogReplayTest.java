@@ -103,6 +103,7 @@ class LogReplayTest {
             LOG,
             ApprovedGaps.NONE,
             ApprovedGaps.NONE,
+            skip -> {},
             coordinator,
             logs,
             StoreSettings.create(ConfigFactory.parseString("ack-recovery.store.max-batch-entries = 2")

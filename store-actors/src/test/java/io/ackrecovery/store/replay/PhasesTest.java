@@ -9,6 +9,7 @@ import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.memory.Call;
 import io.ackrecovery.log.memory.Fault;
 import io.ackrecovery.supervisor.RecoveryCommand;
+import io.ackrecovery.supervisor.policy.AttemptGivenUp;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,6 +33,7 @@ class PhasesTest {
 
     static {
         PHASES.put("AwaitingPermit", () -> StoreDriver.create().write(4));
+        PHASES.put("AwaitingTarget", PhasesTest::awaitingTarget);
         PHASES.put("Opening", () -> after(Call.OPEN, Fault.stall()).begin());
         PHASES.put("GatheringEvidence", PhasesTest::gathering);
         PHASES.put("Recovering", () -> after(Call.READ, Fault.stall()).begin());
@@ -56,7 +58,9 @@ class PhasesTest {
         StoreDriver store = PHASES.get(phase).get();
         int reports = store.reports.size();
         int reads = store.logs.calls(LOG, Call.READ);
-        outdated().forEach(store::receive);
+        outdated()
+                .filter(message -> !(message instanceof Message.LateAnswer && phase.equals("AwaitingTarget")))
+                .forEach(store::receive);
         assertThat(store.isAlive()).isTrue();
         assertThat(store.reports).hasSize(reports);
         assertThat(store.logs.calls(LOG, Call.READ)).isEqualTo(reads);
@@ -125,8 +129,19 @@ class PhasesTest {
     }
 
     @Test
+    void anAttemptThatIsGivenUpLeavesTheLateBatchToTheNextOne() {
+        StoreDriver store = awaitingTarget().command(new RecoveryCommand.GiveUp(2));
+        assertThat(store.failed().cause()).isInstanceOf(AttemptGivenUp.class);
+
+        store.begin();
+
+        assertThat(store.deadlines()).containsExactly(Message.Awaited.APPLY);
+        assertThat(store.target.batchSizes()).containsExactly(3);
+    }
+
+    @Test
     void coversEveryPhase() {
-        assertThat(phases()).hasSize(11);
+        assertThat(phases()).hasSize(12);
     }
 
     @Test
@@ -163,6 +178,7 @@ class PhasesTest {
                 new Message.ReadFailed(OTHER_ATTEMPT, FAILURE),
                 new Message.Applied(OTHER_ATTEMPT),
                 new Message.ApplyFailed(OTHER_ATTEMPT, FAILURE),
+                new Message.LateAnswer(Optional.empty()),
                 new Message.OwnershipConfirmed(OTHER_ATTEMPT),
                 new Message.ConfirmFailed(OTHER_ATTEMPT, FAILURE),
                 new Message.EvidenceGathered(OTHER_ATTEMPT, Optional.of("")),
@@ -172,6 +188,12 @@ class PhasesTest {
                 new Message.ApprovalFailed(OTHER_ATTEMPT, FAILURE),
                 new Message.Trimmed(1, position),
                 new Message.TrimFailed(1, FAILURE));
+    }
+
+    private static StoreDriver awaitingTarget() {
+        StoreDriver store = StoreDriver.create().write(4);
+        store.target.hold();
+        return store.begin().overdue(Message.Awaited.APPLY).begin();
     }
 
     private static StoreDriver gathering() {

@@ -41,7 +41,8 @@ public sealed interface Outcome {
     /**
      * A failure stopped the recovery. {@code cause} is the exception as reported, which for a handler's exception
      * without a row is a {@code ReplayTargetFailed} around it. Until the recovery is closed, it can be continued with
-     * Retry or Skip, unless the state of its target is unknown.
+     * Retry or Skip, unless the state of its target is unknown. After a timeout of the target, its last batch may still
+     * take effect; a Retry waits for that batch.
      */
     record Stopped(String id, Progress progress, List<Gap> gaps, Throwable cause) implements Outcome {
         public Stopped {

@@ -66,7 +66,7 @@ public class RecoveryLogger implements RecoveryObserver {
     protected String remedy(boolean canRetry, boolean canSkip) {
         return canSkip
                 ? "Retry or skip it"
-                : canRetry ? "Correct the cause, and retry it" : "Start a new recovery, with a new target";
+                : canRetry ? "Correct the cause, and retry it" : "Close it, and start a new recovery with a new target";
     }
 
     @Override

@@ -12,6 +12,7 @@ class MutationTest {
     @MethodSource({
         "io.ackrecovery.simulation.EvidenceSimulationTest#mutations",
         "io.ackrecovery.simulation.MutationsSimulationTest#mutations",
+        "io.ackrecovery.simulation.MutationsSimulationTest#ofOutcomes",
         "io.ackrecovery.simulation.TakeoverSimulationTest#mutations"
     })
     void findsTheCodeThatItReplaces(Mutation mutation) {

@@ -4,6 +4,7 @@ import static io.ackrecovery.simulation.Mutation.inReplay;
 import static io.ackrecovery.simulation.Mutation.inStore;
 import static io.ackrecovery.simulation.Mutation.inSupervisor;
 
+import io.ackrecovery.simulation.outcome.OutcomesSimulationTest;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -83,8 +84,8 @@ class MutationsSimulationTest {
             inSupervisor(
                     "SupervisedRecovery",
                     "restart into a target that has received entries",
-                    "replayed.isTargetUntouched()",
-                    "true"),
+                    "obstacle = replayed.isTargetUntouched()",
+                    "obstacle = true"),
             inSupervisor(
                     "RejectionReasons",
                     "skip one gap too many",
@@ -161,6 +162,42 @@ class MutationsSimulationTest {
                     "open again before the first open is abandoned",
                     "missedDeadlines < setup.settings().openAbandonAfter()",
                     "missedDeadlines < 1"));
+
+    static Stream<Mutation> ofOutcomes() {
+        return Stream.of(
+                inSupervisor(
+                        "SupervisedRecovery",
+                        "trust the actor's list of gaps",
+                        "new ReplayProgress(recovered.progress(), gaps)",
+                        "new ReplayProgress(recovered.progress(), recovered.gaps())"),
+                inSupervisor(
+                        "SupervisedRecovery",
+                        "replace a stopped recovery whose target has entries",
+                        " && replayed.isTargetUntouched()",
+                        ""),
+                inReplay("AwaitingPermit", "forget a batch that has timed out", "late.isPresent()", "false"),
+                inSupervisor(
+                        "Failure",
+                        "complete while a batch is running",
+                        "verdict instanceof Verdict.Complete && runningBatch().isPresent()",
+                        "false"),
+                inSupervisor(
+                        "Failure",
+                        "let any row for the wrapper repeat a batch",
+                        "repeatsBatches || acceptsBatch",
+                        "wrapperListed"),
+                inReplay(
+                        "BlockingHandler",
+                        "call an abandoned batch applied",
+                        "throw new PartlyApplied(index, new ReplayTargetBusy(\"the rest of the batch was abandoned\"));",
+                        "return;"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("ofOutcomes")
+    void givesAWrongOutcome(Mutation mutation) {
+        mutation.requireDetected(OutcomesSimulationTest.class, 5);
+    }
 
     @ParameterizedTest
     @MethodSource("mutations")

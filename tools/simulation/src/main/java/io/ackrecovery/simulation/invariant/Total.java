@@ -177,13 +177,17 @@ final class Total extends LogWatcher<Total.State> {
     /** Whether this must be a stop, because the actor or the target has lost the position. */
     private boolean isUnknownPosition(Throwable cause, State state) {
         if (cause instanceof ReplayTargetFailed target && (state.targetFailed || state.applying)) {
+            if (target.isBatchRunning()) {
+                return false;
+            }
             boolean hasRow = expected.listedClassOf(target).equals(Optional.of(ReplayTargetFailed.class));
             boolean repeats = hasRow && expected.ruleFor(target).kind() == Rule.Kind.RESTART;
             boolean otherRowApplies = !(target.getCause() instanceof ReplayTargetFailed)
                     && expected.listedClassOf(target.getCause())
                             .filter(row -> !(repeats && row.isInstance(target)))
                             .isPresent();
-            return !target.isPositionKnown() && (!hasRow || otherRowApplies);
+            boolean goesOn = repeats || (hasRow && expected.ruleFor(target).equals(Rule.complete()));
+            return !target.isPositionKnown() && (!goesOn || otherRowApplies);
         }
         return cause instanceof IllegalStateException
                 && cause.getCause() instanceof CrashingRecoveries.SimulatedCrash
@@ -222,7 +226,8 @@ final class Total extends LogWatcher<Total.State> {
             return restarts || stops && world.settings().supervisor().pacing().restartBudget() > 0;
         }
         if (rule.kind() == Rule.Kind.COMPLETE) {
-            return verdict instanceof Verdict.Complete;
+            boolean mayStillTakeEffect = cause instanceof ReplayTargetFailed target && target.isBatchRunning();
+            return mayStillTakeEffect ? stops : verdict instanceof Verdict.Complete;
         }
         boolean maySkip =
                 rule.kind() == Rule.Kind.STOP_OR_SKIP && world.scenario().isSkipAllowed(failed.log());

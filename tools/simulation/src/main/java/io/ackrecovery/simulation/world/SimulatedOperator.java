@@ -48,6 +48,10 @@ final class SimulatedOperator {
 
     /** @param skipAllowed used for a Recover only */
     void command(Command command, SimulatedNode node, SimulatedLog log, boolean skipAllowed) {
+        if (command == Command.RECOVER && world.phases().isStopped(log)) {
+            // As a broker does before it loads a log again.
+            command(Command.CLOSE, node, log, false);
+        }
         String id = log.name();
         int commandId = ++lastCommandId;
         switch (command) {
