@@ -9,8 +9,10 @@ import com.typesafe.config.ConfigFactory;
 import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLogs;
+import io.ackrecovery.log.bookkeeper.ManagedLedgerLogs;
 import io.ackrecovery.log.bookkeeper.PlainLedgerLogs;
 import io.ackrecovery.log.bookkeeper.PlainLedgerLogs.LastLedger;
+import io.ackrecovery.log.bookkeeper.ReadSettings;
 import io.ackrecovery.log.embedded.EmbeddedBookKeeper;
 import io.ackrecovery.store.replay.RecordHandler;
 import io.ackrecovery.supervisor.policy.FailurePolicy;
@@ -61,6 +63,24 @@ class ProgramFunctionsTest {
         FailurePolicy policy = STANDARD.with(IllegalStateException.class, Rule.restart(), "it returns");
 
         expect(Outcome.Complete.class, recover(policy, listFailing(failingCall, unknown)));
+    }
+
+    @Test
+    void theRowAlsoAppliesToTheFunctionThatConfiguresManagedLedgers() throws LogUnavailable {
+        AtomicInteger calls = new AtomicInteger();
+        ManagedLedgerLogs logs = new ManagedLedgerLogs(
+                bookKeeper.newManagedLedgerFactory(client),
+                client,
+                name -> {
+                    if (calls.incrementAndGet() == 1) {
+                        throw unknown;
+                    }
+                    return bookKeeper.config(10);
+                },
+                ReadSettings.DEFAULT);
+        FailurePolicy policy = STANDARD.with(IllegalStateException.class, Rule.restart(), "it returns");
+
+        expect(Outcome.Complete.class, recover(policy, logs.creatingMissing()));
     }
 
     @Test

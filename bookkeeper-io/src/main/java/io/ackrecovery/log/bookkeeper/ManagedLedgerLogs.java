@@ -198,7 +198,7 @@ public final class ManagedLedgerLogs implements PendingAckLogs {
             Function<LedgerMetadata, CompletableFuture<Void>> lastLedger,
             BooleanSupplier mayOpen,
             Function<LogParts, T> convert) {
-        CompletableFuture<T> opened = Stages.call(() -> CompletableFuture.completedFuture(config(name)))
+        CompletableFuture<T> opened = Stages.ofProgram(() -> config(name), FailureContext.of(name, "open"))
                 .thenCompose(config -> new LastLedgerCheck(
                                 new StoredMetadata(factory.getMetaStore(), client, config), knownLost, lastLedger)
                         .check(name, abandoned, likelyLast)
