@@ -12,7 +12,8 @@
  *
  * <p><b>Packages.</b> {@code replay} has the actor, with one class for each phase: {@code AwaitingPermit}, {@code Opening}, {@code
  * StoringApprovals}, {@code GatheringEvidence}, {@code Recovering}, {@code ConfirmingOwnership}, {@code Recovered}, {@code Closing},
- * and {@code AwaitingVerdict} after a failure. {@code record} defines the formats of the records and computes the
+ * {@code AwaitingVerdict} after a failure, and {@code AwaitingTarget} after a timeout of the target.
+ * {@code record} defines the formats of the records and computes the
  * open transactions from them. {@code preview} shows what a skip would lose.
  */
 package io.ackrecovery.store;
