@@ -8,7 +8,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** Forwards every call to another log. A subclass overrides the calls that it changes. */
+/**
+ * Forwards every call to another log. A subclass overrides the calls that it changes. Derive the result of a read from
+ * the forwarded one, so that it keeps its state: see {@link LogRead}.
+ */
 public abstract class ForwardingLog implements PendingAckLog, Budgeted {
 
     protected final PendingAckLog log;
@@ -25,26 +28,6 @@ public abstract class ForwardingLog implements PendingAckLog, Budgeted {
     @Override
     public LogPosition first() {
         return log.first();
-    }
-
-    @Override
-    public Duration failoverTime() {
-        return log.failoverTime();
-    }
-
-    @Override
-    public boolean isQueued() {
-        return log.isQueued();
-    }
-
-    @Override
-    public boolean isHeldBack() {
-        return log.isHeldBack();
-    }
-
-    @Override
-    public Optional<String> awaitedStorage() {
-        return log.awaitedStorage();
     }
 
     @Override
@@ -115,11 +98,6 @@ public abstract class ForwardingLog implements PendingAckLog, Budgeted {
     @Override
     public LogGap restOfLedger(LogPosition from) {
         return log.restOfLedger(from);
-    }
-
-    @Override
-    public LogGap unavailableFrom(LogPosition from) {
-        return log.unavailableFrom(from);
     }
 
     @Override

@@ -90,6 +90,8 @@ public interface PendingAckLog {
      * <p>A read changes nothing. It can be retried, even while an earlier read is outstanding. It never fences the
      * log's current ledger.
      *
+     * <p>Return a {@link LogRead} to say what the read waits for, and which entries share its failure.
+     *
      * @param from a position from {@link #first()}, {@link LogBatch#next()} or {@link LogGap#resumeAt()}
      * @param maxEntries at least 1
      * @param maxBytes approximate limit for the payloads; the first entry is returned even if it is larger
@@ -129,35 +131,6 @@ public interface PendingAckLog {
     }
 
     /**
-     * How long the latest read can take in all until it has asked every copy of its entries; zero if unknown, or if
-     * there is only one. A caller that gives up sooner may never reach the copy that answers. Makes no remote call.
-     */
-    default Duration failoverTime() {
-        return Duration.ZERO;
-    }
-
-    /**
-     * Whether the latest read only waits for its turn at a server that keeps answering. That time is no sign of a
-     * failure, and should not count towards a timeout. Makes no remote call.
-     */
-    default boolean isQueued() {
-        return false;
-    }
-
-    /**
-     * Whether the latest read still waits in this process to be sent to one of its servers. A timeout of such a read says
-     * nothing about its entries. Makes no remote call.
-     */
-    default boolean isHeldBack() {
-        return false;
-    }
-
-    /** The server that the latest read waits for, such as a bookie; empty if unknown. Makes no remote call. */
-    default Optional<String> awaitedStorage() {
-        return Optional.empty();
-    }
-
-    /**
      * The gap from this position to the end of its ledger, which is lost if the ledger is skipped. Makes no remote call.
      * Null if the log has no such ledger.
      */
@@ -166,18 +139,9 @@ public interface PendingAckLog {
     }
 
     /**
-     * What a skip would leave out, after the latest read has found this position unavailable: only entries that are
-     * unavailable for the same reason. The gap resumes in the same ledger if its bookies may have other entries. A
-     * single such entry is certain only if the read has asked for no other. Null if unknown. Makes no remote call.
-     */
-    default LogGap unavailableFrom(LogPosition from) {
-        return restOfLedger(from);
-    }
-
-    /**
      * Finds the entries that share the fate of one whose read has failed, although readable ones may lie between them.
-     * They are all in its ledger, and none is before it. Empty if unknown. Call this while no read is outstanding; it
-     * counts as the latest read, and the next one ends it.
+     * They are all in its ledger, and none is before it. Empty if unknown. Call this while no read is outstanding;
+     * the next read ends it. Can return a {@link LogRead}.
      *
      * @param orUnavailable false for only those entries that each of their servers has denied
      * @param patience after which a silent server counts as unavailable

@@ -10,6 +10,7 @@ import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.LogRead;
 import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
@@ -20,7 +21,6 @@ import io.ackrecovery.log.internal.bookie.LedgerSkip;
 import io.ackrecovery.log.internal.budget.Account;
 import io.ackrecovery.log.internal.budget.Budgeted;
 import io.ackrecovery.log.internal.budget.Claim;
-import io.ackrecovery.log.internal.budget.ReadBudget;
 import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.log.internal.offload.OffloaderCalls;
 import io.ackrecovery.log.internal.offload.TieredStorage;
@@ -49,8 +49,12 @@ import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
  */
 abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
 
-    /** Limits of one read. */
-    private record Limits(int entries, int bytes, Claim claim) {}
+    /** One call of {@link #read}: its limits, and its state. */
+    private record Reading(int entries, int bytes, BookKeeperRead state) {
+        Claim claim() {
+            return state.claim();
+        }
+    }
 
     private final LedgerOpener opener;
     private volatile LedgerChain chain;
@@ -71,8 +75,10 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
     private final Map<Long, Integer> lostCopies = new ConcurrentHashMap<>();
 
     private final AtomicReference<CompletableFuture<Void>> closed = new AtomicReference<>();
+
+    /** Counts the requests and scans, so that each can tell whether a later one has begun. */
     private final AtomicLong reads = new AtomicLong();
-    private volatile Duration failoverTime = Duration.ZERO;
+
     private final Losses losses;
 
     private final Supplier<Set<Long>> approvedLedgers =
@@ -80,12 +86,6 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
 
     /** The entries that no read requests: the {@link #losses}, and what the caller has skipped in this instance. */
     private final AtomicReference<Losses> omitted;
-
-    /** Of the latest read; null before the first. */
-    private volatile FailedRange latest;
-
-    /** The read that the caller waits for. Cleared at its end, so that an idle log keeps no entries. */
-    private final AtomicReference<LedgerRead> awaited = new AtomicReference<>();
 
     BookKeeperLog(LedgerOpener opener, LedgerChain chain, LogPosition markDelete, Set<Long> abandoned, Losses losses) {
         this.losses = losses;
@@ -165,12 +165,6 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
     }
 
     @Override
-    public final LogGap unavailableFrom(LogPosition from) {
-        FailedRange read = latest;
-        return read != null && read.rest().first().equals(nextNeeded(from)) ? read.unavailable() : null;
-    }
-
-    @Override
     public final List<LogGap> givenUp() {
         return losses.gaps(
                 Math.max(markDelete.ledgerId(), chain.firstLedger()),
@@ -207,53 +201,21 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
         }
         long number = reads.incrementAndGet();
         ScanReads scan = new ScanReads(lane, patience, () -> reads.get() == number && closed.get() == null);
-        awaited.set(scan.asRead());
+        BookKeeperRead state = newRead();
+        state.await(scan.asRead());
         LongPredicate isNeeded = id -> isNeeded(new LogPosition(ledger.id(), id));
-        return whileOpen(
+        CompletableFuture<Set<LogPosition>> result = whileOpen(
                 "find the unreadable entries from " + entry,
                 () -> opener.open(ledger, lane)
                         .thenCompose(reader -> Stages.call(() ->
                                         reader.unreadable(chain.restOf(ledger, entry), isNeeded, orUnavailable, scan))
                                 .whenComplete((found, failure) -> reader.close()))
                         .thenApply(found -> EntrySet.of(Map.of(ledger.id(), found))));
+        return LogRead.of(result, state);
     }
 
-    @Override
-    public final Duration failoverTime() {
-        return failoverTime;
-    }
-
-    @Override
-    public final Optional<String> awaitedStorage() {
-        if (account.isWaiting()) {
-            return Optional.of(ReadBudget.NAME);
-        }
-        return Optional.ofNullable(offloaded.get())
-                .filter(ledger -> ledger.awaited().isPresent())
-                .map(OffloadedLedger::storage)
-                .or(() -> Optional.ofNullable(awaited.get()).flatMap(LedgerRead::bookie));
-    }
-
-    private Optional<OffloaderCalls.Call<List<LogEntry>>> awaitedCall() {
-        return Optional.ofNullable(offloaded.get()).flatMap(OffloadedLedger::awaited);
-    }
-
-    @Override
-    public final boolean isQueued() {
-        return account.isWaiting()
-                || Optional.ofNullable(awaited.get())
-                        .filter(LedgerRead::isQueued)
-                        .isPresent()
-                || awaitedCall().filter(OffloaderCalls.Call::isQueued).isPresent();
-    }
-
-    @Override
-    public final boolean isHeldBack() {
-        return account.isWaiting()
-                || Optional.ofNullable(awaited.get())
-                        .filter(LedgerRead::isHeldBack)
-                        .isPresent()
-                || awaitedCall().filter(OffloaderCalls.Call::isHeldBack).isPresent();
+    private BookKeeperRead newRead() {
+        return new BookKeeperRead(account.claim(), this::nextNeeded);
     }
 
     @Override
@@ -278,10 +240,10 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
             return CompletableFuture.failedFuture(
                     refused("read " + maxEntries + " entries, " + maxBytes + " bytes: both must be at least 1"));
         }
-        return whileOpen(
-                "read from " + from,
-                () -> read(from, new Limits(maxEntries, maxBytes, account.claim()))
-                        .thenApply(this::failIfClosed));
+        Reading reading = new Reading(maxEntries, maxBytes, newRead());
+        return LogRead.of(
+                whileOpen("read from " + from, () -> read(from, reading).thenApply(this::failIfClosed)),
+                reading.state());
     }
 
     @Override
@@ -301,7 +263,7 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
                 : CompletableFuture.completedFuture(Optional.empty());
     }
 
-    private CompletableFuture<LogBatch> read(LogPosition from, Limits limits) {
+    private CompletableFuture<LogBatch> read(LogPosition from, Reading reading) {
         Optional<Exception> reason = closedReason();
         if (reason.isPresent()) {
             return CompletableFuture.failedFuture(reason.get());
@@ -313,14 +275,14 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
         Ledger ledger = chain.ledger(start.ledgerId());
         Optional<Offloaded> copy = offloadedCopy(ledger);
         int settings = copy.isPresent() ? TieredStorage.settingsOf(opener.config()) : 0;
-        return readLedger(ledger, copy, start, limits).exceptionallyCompose(failure -> {
+        return readLedger(ledger, copy, start, reading).exceptionallyCompose(failure -> {
             if (!(FailureClassifier.unwrap(failure) instanceof LedgerLost lost)) {
                 return CompletableFuture.failedFuture(failure);
             }
             // An object that the old settings have not found may exist with the corrected ones.
             return copy.isPresent() && settings != TieredStorage.settingsOf(opener.config())
-                    ? read(start, limits)
-                    : skipOrReadOffloaded(lost, ledger, copy.isPresent(), start, limits);
+                    ? read(start, reading)
+                    : skipOrReadOffloaded(lost, ledger, copy.isPresent(), start, reading);
         });
     }
 
@@ -347,40 +309,39 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
 
     /** Waits for room if necessary. An entry that has found none is read again, alone. */
     private CompletableFuture<LogBatch> readLedger(
-            Ledger ledger, Optional<Offloaded> copy, LogPosition start, Limits limits) {
+            Ledger ledger, Optional<Offloaded> copy, LogPosition start, Reading reading) {
         CompletableFuture<Void> room = CompletableFuture.completedFuture(null);
         // A call to tiered storage may have the entry already, and the overdraft with it.
         if (copy.isEmpty()) {
             replaceOffloaded(null);
-            room = limits.claim()
+            room = reading.claim()
                     .awaitRoomFor(opener.keepsHeaders() ? 0 : ledger.bytes() / Math.max(1, ledger.entries()));
         }
-        return room.thenCompose(free -> readUntilKept(ledger, copy, start, limits));
+        return room.thenCompose(free -> readUntilKept(ledger, copy, start, reading));
     }
 
     private CompletableFuture<LogBatch> readUntilKept(
-            Ledger ledger, Optional<Offloaded> copy, LogPosition start, Limits limits) {
-        return readOnce(ledger, copy, start, limits)
+            Ledger ledger, Optional<Offloaded> copy, LogPosition start, Reading reading) {
+        return readOnce(ledger, copy, start, reading)
                 .thenCompose(batch -> batch.next().isAfter(start)
                         ? CompletableFuture.completedFuture(batch)
-                        : limits.claim()
+                        : reading.claim()
                                 .awaitRoomForDropped()
                                 .thenCompose(free -> readUntilKept(
-                                        ledger, copy, start, new Limits(1, limits.bytes(), limits.claim()))));
+                                        ledger, copy, start, new Reading(1, reading.bytes(), reading.state()))));
     }
 
     private CompletableFuture<LogBatch> readOnce(
-            Ledger ledger, Optional<Offloaded> copy, LogPosition start, Limits limits) {
-        failoverTime = Duration.ZERO;
+            Ledger ledger, Optional<Offloaded> copy, LogPosition start, Reading reading) {
         long number = reads.incrementAndGet();
         LogGap rest = chain.restOf(ledger, start);
-        latest = FailedRange.whole(rest);
+        reading.state().turnTo(FailedRange.whole(rest), Duration.ZERO);
         if (chain.isMissing(ledger.id())) {
             return CompletableFuture.failedFuture(new LedgerLost(
                     FailureContext.openingLedger(name(), rest).what() + ": it does not exist", rest, null));
         }
         if (copy.isPresent()) {
-            return readOffloaded(ledger, copy.get(), rest, limits);
+            return readOffloaded(ledger, copy.get(), rest, reading);
         }
         CompletableFuture<LedgerReader> reader = slot.reader(ledger.id(), () -> opener.open(ledger, lane));
         return Stages.classified(reader, FailureContext.openingLedger(name(), rest))
@@ -388,7 +349,7 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
                     if (ledger.offloaded().isPresent() && open.metadata() != null) {
                         onStoredCount(ledger.id(), open.metadata().getLastEntryId() + 1);
                     }
-                    return readEntries(open, start, rest, limits);
+                    return readEntries(open, start, rest, reading);
                 })
                 .whenComplete((batch, failure) -> {
                     // A later read may be using the reader.
@@ -398,7 +359,7 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
                 });
     }
 
-    private CompletableFuture<LogBatch> readOffloaded(Ledger ledger, Offloaded copy, LogGap rest, Limits limits) {
+    private CompletableFuture<LogBatch> readOffloaded(Ledger ledger, Offloaded copy, LogGap rest, Reading reading) {
         String storage = TieredStorage.nameOf(copy);
         ManagedLedgerConfig config = opener.config();
         if (!TieredStorage.hasOffloader(config)) {
@@ -406,10 +367,10 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
             return CompletableFuture.failedFuture(lacksOffloader(ledger, storage));
         }
         OffloadedLedger reader = readerOf(ledger, copy, TieredStorage.settingsOf(config));
-        awaited.set(null);
+        reading.state().await(reader);
         LogPosition start = rest.first();
         long end = Math.min(start.entryId() + rest.entries(), omitted.get().nextGone(start));
-        LedgerRead read = reader.read(start.entryId(), end, limits.entries(), limits.bytes(), limits.claim());
+        LedgerRead read = reader.read(start.entryId(), end, reading.entries(), reading.bytes(), reading.claim());
         LogGap requested = new LogGap(start, chain.nextValid(new LogPosition(ledger.id(), read.end())), read.count());
         return read.entries()
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
@@ -453,17 +414,15 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
     }
 
     private CompletableFuture<LogBatch> readEntries(
-            LedgerReader reader, LogPosition start, LogGap rest, Limits limits) {
-        failoverTime = opener.batches().failoverTime(reader.metadata());
-        latest = reader.ifFailed(rest);
+            LedgerReader reader, LogPosition start, LogGap rest, Reading reading) {
+        reading.state().turnTo(reader.ifFailed(rest), opener.batches().failoverTime(reader.metadata()));
         long nextLost = reader.omit(unneededIn(start.ledgerId()))
                 ? Long.MAX_VALUE
                 : omitted.get().nextGone(start);
         long end = Math.min(start.entryId() + rest.entries(), nextLost);
         LedgerRead read =
-                reader.pipeline().read(start.entryId(), end, limits.entries(), limits.bytes(), limits.claim());
-        awaited.set(read);
-        read.entries().whenComplete((entries, failure) -> awaited.compareAndSet(read, null));
+                reader.pipeline().read(start.entryId(), end, reading.entries(), reading.bytes(), reading.claim());
+        reading.state().await(read);
         int count = read.count();
         LogPosition last = new LogPosition(start.ledgerId(), start.entryId() + count - 1);
         LogGap requested = new LogGap(start, chain.nextValid(last.next()), count);
@@ -521,29 +480,30 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
 
     /** Skips a ledger that was abandoned or is no longer needed, and reads the offloaded copy of one that was offloaded. */
     private CompletableFuture<LogBatch> skipOrReadOffloaded(
-            LedgerLost lost, Ledger ledger, boolean wasOffloaded, LogPosition start, Limits limits) {
-        FailedRange failed = latest;
-        // The caller has given up this read if it has begun another.
-        LogLoss exact = failed.rest().first().equals(start) ? failed.narrow(lost, limits.entries()) : lost;
+            LedgerLost lost, Ledger ledger, boolean wasOffloaded, LogPosition start, Reading reading) {
+        LogLoss exact = reading.state()
+                .ifFailed()
+                .map(failed -> failed.narrow(lost, reading.entries()))
+                .orElse(lost);
         if (abandoned.contains(ledger.id()) && !exact.gap().isWithinLedger()) {
-            return read(chain.afterLedger(ledger.id()), limits);
+            return read(chain.afterLedger(ledger.id()), reading);
         }
         return Stages.call(() -> stillNeeded(ledger)).thenCompose(needed -> {
             if (needed.isEmpty()) {
                 return onTrimmed(ledger)
-                        ? read(chain.afterLedger(ledger.id()), limits)
+                        ? read(chain.afterLedger(ledger.id()), reading)
                         : CompletableFuture.failedFuture(LedgerLost.trimmed(name(), chain.restOf(ledger, start)));
             }
             Optional<Offloaded> copy = needed.get().offloaded();
             if (wasOffloaded && copy.filter(Offloaded::only).isEmpty() && !isCopyLost(ledger)) {
                 lostCopies.put(ledger.id(), TieredStorage.settingsOf(opener.config()));
-                return read(start, limits);
+                return read(start, reading);
             }
             if (copy.isEmpty() || wasOffloaded) {
                 return CompletableFuture.failedFuture(exact);
             }
             offloadedSinceOpen.put(ledger.id(), copy.get());
-            return readLedger(ledger, copy, start, limits);
+            return readLedger(ledger, copy, start, reading);
         });
     }
 

@@ -1,6 +1,7 @@
 package io.ackrecovery.log.bookkeeper;
 
 import io.ackrecovery.log.LogException;
+import io.ackrecovery.log.LogRead;
 import io.ackrecovery.log.LogUnavailable;
 import java.time.Duration;
 import java.util.List;
@@ -52,9 +53,10 @@ public final class Stages {
         }
     }
 
-    /** Returns the same result, but maps a failure to an unwrapped {@link LogException}. */
+    /** Returns the same result, but maps a failure to an unwrapped {@link LogException}. A read keeps its state. */
     public static <T> CompletableFuture<T> classified(CompletionStage<T> stage, FailureContext context) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
+        CompletableFuture<T> answer =
+                stage instanceof LogRead<T> read ? read.newIncompleteFuture() : new CompletableFuture<>();
         forward(stage, answer, failure -> classify(failure, context));
         return answer;
     }

@@ -14,14 +14,17 @@ import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogFenced;
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.LogRead;
 import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.PendingAckLog;
+import io.ackrecovery.log.ReadState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -192,6 +195,24 @@ class ManagedLedgerLogTest {
         await().pollInterval(Duration.ofMillis(1))
                 .until(() ->
                         Answers.of(log.read(log.first(), 400, BYTES)).entries().size() == 400);
+        Answers.of(log.close());
+    }
+
+    @Test
+    void eachReadKnowsItsOwnRange() {
+        List<LogPosition> written = logs.write(name, 2, 10);
+        PendingAckLog log = logs.open(name);
+        CompletionStage<LogBatch> first = log.read(written.get(3), 2, BYTES);
+        Answers.of(first);
+        CompletionStage<LogBatch> second = log.read(written.get(12), 2, BYTES);
+        Answers.of(second);
+
+        assertThat(LogRead.stateOf(first).unavailableFrom(written.get(3), log).first())
+                .isEqualTo(written.get(3));
+        assertThat(LogRead.stateOf(second).unavailableFrom(written.get(3), log)).isNull();
+        assertThat(ReadState.UNKNOWN.unavailableFrom(written.get(3), log))
+                .as("after a wrapper has dropped the state")
+                .isNull();
         Answers.of(log.close());
     }
 

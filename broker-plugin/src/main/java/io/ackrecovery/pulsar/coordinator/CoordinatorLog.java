@@ -6,11 +6,13 @@ import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.LogRead;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.FailureContext;
 import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.ManagedLedgerLog;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.internal.ReadsInTurn;
 import io.ackrecovery.log.internal.budget.Budgeted;
 import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.store.record.CoordinatorRecord.Operation;
@@ -19,9 +21,7 @@ import io.ackrecovery.store.record.MalformedRecord;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -63,11 +63,6 @@ final class CoordinatorLog extends ForwardingLog {
         return firstBatch.isDone() && !firstBatch.getNow(from).isAfter(from);
     }
 
-    @Override
-    public LogGap unavailableFrom(LogPosition from) {
-        return includesDeleted(from) ? withDeleted.unavailableFrom(from) : super.unavailableFrom(from);
-    }
-
     /** A deleted entry can fail a read only while it is unavailable: see {@link #readWithDeleted}. */
     @Override
     public CompletionStage<Set<LogPosition>> unreadableFrom(
@@ -80,26 +75,6 @@ final class CoordinatorLog extends ForwardingLog {
     public void omit(Set<LogPosition> entries) {
         super.omit(entries);
         withDeleted.omit(entries);
-    }
-
-    @Override
-    public boolean isQueued() {
-        return super.isQueued() || withDeleted.isQueued();
-    }
-
-    @Override
-    public boolean isHeldBack() {
-        return super.isHeldBack() || withDeleted.isHeldBack();
-    }
-
-    @Override
-    public Duration failoverTime() {
-        return Collections.max(List.of(super.failoverTime(), withDeleted.failoverTime()));
-    }
-
-    @Override
-    public Optional<String> awaitedStorage() {
-        return withDeleted.awaitedStorage().or(super::awaitedStorage);
     }
 
     private LogBatch upToFirstBatch(LogBatch read) {
@@ -135,11 +110,14 @@ final class CoordinatorLog extends ForwardingLog {
 
     /** Pulsar does not read deleted entries, so their loss must not stop the coordinator. */
     private CompletionStage<LogBatch> readWithDeleted(LogPosition from, int maxEntries, int maxBytes) {
-        return withDeleted
-                .read(from, maxEntries, maxBytes)
-                .exceptionallyCompose(failure -> Causes.unwrap(failure) instanceof LogLoss loss
-                        ? super.read(from, maxEntries, maxBytes).thenApply(read -> upToEndOf(loss, read))
-                        : CompletableFuture.failedFuture(failure));
+        ReadsInTurn reads = new ReadsInTurn();
+        return LogRead.of(
+                reads.follow(withDeleted.read(from, maxEntries, maxBytes))
+                        .exceptionallyCompose(failure -> Causes.unwrap(failure) instanceof LogLoss loss
+                                ? reads.follow(super.read(from, maxEntries, maxBytes))
+                                        .thenApply(read -> upToEndOf(loss, read))
+                                : CompletableFuture.failedFuture(failure)),
+                reads);
     }
 
     private LogBatch upToEndOf(LogLoss loss, LogBatch read) {

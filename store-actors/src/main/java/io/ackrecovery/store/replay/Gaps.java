@@ -43,15 +43,13 @@ final class Gaps {
         return true;
     }
 
-    /**
-     * Records what the failure says about the next entries, and enters the phase that reports or measures it.
-     *
-     * @param wasHeldBack whether the read has timed out before it was sent, which says nothing about its entries
-     */
-    static Behavior<Message> afterFailure(ReplayPhase phase, Throwable cause, ReadAhead<?> reads, boolean wasHeldBack) {
+    /** Records what the failure says about the next entries, and enters the phase that reports or measures it. */
+    static Behavior<Message> afterFailure(
+            ReplayPhase phase, Throwable cause, ReadAhead<?> reads, ReadDeadline deadline) {
         Setup setup = phase.setup;
         Replay replay = phase.replay;
-        if (wasHeldBack && cause instanceof LogUnavailable) {
+        // A read that has timed out before it was sent says nothing about its entries.
+        if (deadline.wasHeldBack() && cause instanceof LogUnavailable) {
             replay.suspectEntry().onHeldBack();
             return AwaitingVerdict.enter(setup, replay, phase.attempt, cause);
         }
@@ -61,7 +59,7 @@ final class Gaps {
         if (failure instanceof LogLoss loss) {
             replay.onLossInRead(loss, reads.requested());
         } else if (failure instanceof LogUnavailable unavailable) {
-            replay.onUnavailableRead(replay.slot().log(), unavailable, reads.requested());
+            replay.onUnavailableRead(replay.slot().log(), deadline.read(), unavailable, reads.requested());
             failure = replay.onUnavailable(unavailable);
         }
         // Not for an entry that evidence has found lost: its neighbours are readable.

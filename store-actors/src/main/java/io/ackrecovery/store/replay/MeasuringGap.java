@@ -3,6 +3,7 @@ package io.ackrecovery.store.replay;
 import io.ackrecovery.log.EntrySet;
 import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.LogRead;
 import io.ackrecovery.log.LogUnavailable;
 import java.time.Duration;
 import java.util.Set;
@@ -42,7 +43,7 @@ final class MeasuringGap extends ReplayPhase {
         if (found.isDone()) {
             return report(found.getNow(Set.of()));
         }
-        deadline.start();
+        deadline.start(LogRead.stateOf(found));
         Calls.onSuccess(found, entries -> setup.self().tell(new Message.GapMeasured(attempt, entries)));
         return this;
     }

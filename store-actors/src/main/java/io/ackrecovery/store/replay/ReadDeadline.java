@@ -2,7 +2,7 @@ package io.ackrecovery.store.replay;
 
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogUnavailable;
-import io.ackrecovery.log.PendingAckLog;
+import io.ackrecovery.log.ReadState;
 import io.ackrecovery.log.internal.budget.ReadBudget;
 import io.ackrecovery.log.internal.offload.TieredStorage;
 import io.ackrecovery.supervisor.RecoveryReport;
@@ -29,8 +29,8 @@ final class ReadDeadline {
 
     private final Setup setup;
     private final Replay replay;
-    private final PendingAckLog log;
     private final int attempt;
+    private ReadState read = ReadState.UNKNOWN;
     private Duration timeout;
     private boolean wasHeldBack;
 
@@ -38,13 +38,19 @@ final class ReadDeadline {
         this.setup = setup;
         this.replay = replay;
         this.attempt = attempt;
-        log = replay.slot().log();
         timeout = setup.settings().readTimeout();
     }
 
-    void start() {
+    /** Only the state of the read is kept, not its entries. */
+    void start(ReadState next) {
+        read = next;
         startOver();
         setup.startDeadline(Message.Awaited.WAIT_REPORT, WAIT_REPORT_INTERVAL);
+    }
+
+    /** The read that was started last. */
+    ReadState read() {
+        return read;
     }
 
     void cancel() {
@@ -59,7 +65,7 @@ final class ReadDeadline {
 
     Wait reportWait() {
         boolean queued = extendWhileQueued();
-        Optional<String> awaited = log.awaitedStorage();
+        Optional<String> awaited = read.awaitedStorage();
         if (awaited.filter(name -> TieredStorage.isName(name) || name.equals(ReadBudget.NAME))
                 .isPresent()) {
             setup.report(new RecoveryReport.Parked(setup.id(), attempt, awaited.get(), queued));
@@ -68,7 +74,7 @@ final class ReadDeadline {
         }
         awaited.ifPresent(storage -> setup.report(new RecoveryReport.Waiting(setup.id(), attempt, storage, queued)));
         setup.startDeadline(Message.Awaited.WAIT_REPORT, WAIT_REPORT_INTERVAL);
-        return log.isHeldBack() || (awaited.isPresent() && !queued) ? Wait.LONG : Wait.SHORT;
+        return read.isHeldBack() || (awaited.isPresent() && !queued) ? Wait.LONG : Wait.SHORT;
     }
 
     /** The deadline has passed. Returns the failure of the read, unless it gets more time. */
@@ -76,15 +82,15 @@ final class ReadDeadline {
         if (extendWhileQueued() || extendForFailover()) {
             return Optional.empty();
         }
-        wasHeldBack = log.isHeldBack();
-        Optional<String> tiered = log.awaitedStorage().filter(TieredStorage::isName);
+        wasHeldBack = read.isHeldBack();
+        Optional<String> tiered = read.awaitedStorage().filter(TieredStorage::isName);
         if (tiered.isPresent()) {
             replay.keepLogOpen();
         }
-        String read = "read of log " + setup.logName() + " from " + from
+        String what = "read of log " + setup.logName() + " from " + from
                 + tiered.map(" in "::concat).orElse("");
         return Optional.of(new LogUnavailable(
-                read + " timed out after " + Setup.text(timeout) + (wasHeldBack ? ", before it was sent" : ""),
+                what + " timed out after " + Setup.text(timeout) + (wasHeldBack ? ", before it was sent" : ""),
                 tiered.map(storage -> TieredStorage.cause(storage, null)).orElse(null)));
     }
 
@@ -95,7 +101,7 @@ final class ReadDeadline {
 
     /** A read that waits for its turn has not failed, so its timeout starts over. */
     private boolean extendWhileQueued() {
-        boolean queued = log.isQueued();
+        boolean queued = read.isQueued();
         if (queued) {
             startOver();
         }
@@ -104,7 +110,7 @@ final class ReadDeadline {
 
     /** Otherwise each attempt could end just before the client asks the copy that answers. */
     private boolean extendForFailover() {
-        Duration needed = log.failoverTime();
+        Duration needed = read.failoverTime();
         if (needed.compareTo(timeout) <= 0) {
             return false;
         }

@@ -3,10 +3,12 @@ package io.ackrecovery.store.replay;
 import io.ackrecovery.log.LedgerLost;
 import io.ackrecovery.log.LogBatch;
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.LogRead;
 import io.ackrecovery.supervisor.RecoveryReport;
 import io.ackrecovery.supervisor.policy.AttemptGivenUp;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
@@ -75,7 +77,7 @@ final class Recovering<R> extends ReplayPhase {
         }
         return failure == null
                 ? ConfirmingOwnership.atEnd(setup, replay, attempt)
-                : Gaps.afterFailure(this, failure, reads, deadline.wasHeldBack());
+                : Gaps.afterFailure(this, failure, reads, deadline);
     }
 
     private void reportTrimBefore(LogPosition position) {
@@ -96,9 +98,10 @@ final class Recovering<R> extends ReplayPhase {
 
     private void read(int maxBytes) {
         int entries = reads.beginRead();
-        deadline.start();
+        CompletionStage<LogBatch> read = Calls.guarded(() -> slot.log().read(reads.from(), entries, maxBytes));
+        deadline.start(LogRead.stateOf(read));
         Calls.pipeTo(
-                Calls.guarded(() -> slot.log().read(reads.from(), entries, maxBytes)),
+                read,
                 setup.self(),
                 batch -> batch != null
                         ? new Message.BatchRead(attempt, batch)

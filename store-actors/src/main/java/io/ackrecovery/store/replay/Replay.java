@@ -11,6 +11,7 @@ import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.ObjectMissing;
 import io.ackrecovery.log.PendingAckLog;
+import io.ackrecovery.log.ReadState;
 import io.ackrecovery.log.internal.bookie.LedgerSkip;
 import io.ackrecovery.supervisor.status.Gap;
 import io.ackrecovery.supervisor.status.Progress;
@@ -293,8 +294,8 @@ final class Replay {
     }
 
     /** A read of this many entries was unavailable. Finds out what a skip would leave out. */
-    void onUnavailableRead(PendingAckLog log, LogUnavailable failure, int requested) {
-        LogGap gap = log.unavailableFrom(next);
+    void onUnavailableRead(PendingAckLog log, ReadState read, LogUnavailable failure, int requested) {
+        LogGap gap = read.unavailableFrom(next, log);
         boolean isVague = gap != null && gap.isWithinLedger() && gap.isSingleEntry() && requested > 1;
         Optional<LogGap> rest = LedgerSkip.beyond(gap, failure, log, approved);
         if (rest.isPresent()) {

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ackrecovery.log.ForwardingLog;
 import io.ackrecovery.log.LogBatch;
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.LogRead;
 import io.ackrecovery.log.PendingAckLog;
+import io.ackrecovery.log.ReadState;
 import io.ackrecovery.log.memory.Call;
 import io.ackrecovery.log.memory.Fault;
 import java.util.ArrayList;
@@ -37,6 +39,13 @@ class BatchMemoryTest {
     private long reserved;
     private int recordsPerEntry = 1;
 
+    private static final ReadState AT_SILENT_BOOKIE = new ReadState() {
+        @Override
+        public Optional<String> awaitedStorage() {
+            return Optional.of("silent bookie");
+        }
+    };
+
     private final class Budgeted extends ForwardingLog {
         Budgeted(PendingAckLog log) {
             super(log);
@@ -49,16 +58,12 @@ class BatchMemoryTest {
         }
 
         @Override
-        public Optional<String> awaitedStorage() {
-            return Optional.of("silent bookie");
-        }
-
-        @Override
         public CompletionStage<LogBatch> read(LogPosition from, int maxEntries, int maxBytes) {
-            return log.read(from, maxEntries, maxBytes).thenApply(batch -> {
-                batchSizes.add(batch.entries().size());
-                return batch;
-            });
+            return LogRead.of(log.read(from, maxEntries, maxBytes), AT_SILENT_BOOKIE)
+                    .thenApply(batch -> {
+                        batchSizes.add(batch.entries().size());
+                        return batch;
+                    });
         }
     }
 

@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.EntryLost;
 import io.ackrecovery.log.ForwardingLog;
+import io.ackrecovery.log.LogBatch;
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.LogRead;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLogs;
+import io.ackrecovery.log.ReadState;
 import io.ackrecovery.log.internal.offload.TieredStorage;
 import io.ackrecovery.log.memory.Call;
 import io.ackrecovery.log.memory.Fault;
@@ -19,6 +22,7 @@ import io.ackrecovery.supervisor.RecoveryCommand;
 import io.ackrecovery.supervisor.RecoveryReport;
 import io.ackrecovery.supervisor.status.Gap;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -280,7 +284,7 @@ class EscalationTest {
     }
 
     private static PendingAckLogs inTieredStorage(PendingAckLogs logs) {
-        return (name, abandoned) -> logs.open(name, abandoned).thenApply(opened -> new ForwardingLog(opened) {
+        return withState(logs, new ReadState() {
             @Override
             public Optional<String> awaitedStorage() {
                 return Optional.of("tiered-storage/b");
@@ -288,8 +292,17 @@ class EscalationTest {
         });
     }
 
-    private static PendingAckLogs holdingBack(PendingAckLogs logs) {
+    private static PendingAckLogs withState(PendingAckLogs logs, ReadState state) {
         return (name, abandoned) -> logs.open(name, abandoned).thenApply(opened -> new ForwardingLog(opened) {
+            @Override
+            public CompletionStage<LogBatch> read(LogPosition from, int maxEntries, int maxBytes) {
+                return LogRead.of(opened.read(from, maxEntries, maxBytes), state);
+            }
+        });
+    }
+
+    private static PendingAckLogs holdingBack(PendingAckLogs logs) {
+        return withState(logs, new ReadState() {
             @Override
             public boolean isHeldBack() {
                 return true;

@@ -1,10 +1,13 @@
 package io.ackrecovery.store.replay;
 
 import io.ackrecovery.log.ForwardingLog;
+import io.ackrecovery.log.LogBatch;
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.LogRead;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.PendingAckLogs;
+import io.ackrecovery.log.ReadState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -20,10 +23,32 @@ final class ScriptedLog {
     Supplier<List<LogGap>> givenUp = List::of;
     List<Long> missingLedgers = List.of();
     Optional<LogPosition> end = Optional.empty();
-    BiFunction<PendingAckLog, LogPosition, LogGap> unavailable = PendingAckLog::unavailableFrom;
+    BiFunction<PendingAckLog, LogPosition, LogGap> unavailable = PendingAckLog::restOfLedger;
     CompletionStage<Set<LogPosition>> unreadable = CompletableFuture.completedFuture(Set.of());
     Duration failover = Duration.ZERO;
     boolean isQueued;
+
+    private final ReadState state = new ReadState() {
+        @Override
+        public LogGap unavailableFrom(LogPosition from, PendingAckLog log) {
+            return unavailable.apply(log, from);
+        }
+
+        @Override
+        public Duration failoverTime() {
+            return failover;
+        }
+
+        @Override
+        public boolean isQueued() {
+            return isQueued;
+        }
+
+        @Override
+        public Optional<String> awaitedStorage() {
+            return Optional.of("bookie");
+        }
+    };
 
     PendingAckLogs around(PendingAckLogs logs) {
         return (name, abandoned) -> logs.open(name, abandoned).thenApply(this::wrap);
@@ -47,29 +72,14 @@ final class ScriptedLog {
             }
 
             @Override
-            public LogGap unavailableFrom(LogPosition from) {
-                return unavailable.apply(real, from);
-            }
-
-            @Override
             public CompletionStage<Set<LogPosition>> unreadableFrom(
                     LogPosition entry, boolean orUnavailable, Duration patience) {
-                return unreadable;
+                return LogRead.of(unreadable, state);
             }
 
             @Override
-            public Duration failoverTime() {
-                return failover;
-            }
-
-            @Override
-            public boolean isQueued() {
-                return isQueued;
-            }
-
-            @Override
-            public Optional<String> awaitedStorage() {
-                return Optional.of("bookie");
+            public CompletionStage<LogBatch> read(LogPosition from, int maxEntries, int maxBytes) {
+                return LogRead.of(real.read(from, maxEntries, maxBytes), state);
             }
         };
     }

@@ -84,7 +84,7 @@ public class TakeoverSimulationTest {
                         "waited(id, report.queued())",
                         "waited(id, false)"),
                 Mutation.inReplay(
-                        "ReadDeadline", "let a waiting read time out", "queued = log.isQueued();", "queued = false;"));
+                        "ReadDeadline", "let a waiting read time out", "queued = read.isQueued();", "queued = false;"));
     }
 
     @Tag("long")

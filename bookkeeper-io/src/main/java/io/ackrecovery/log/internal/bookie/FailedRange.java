@@ -22,7 +22,7 @@ public record FailedRange(LogGap rest, @Nullable LedgerMetadata ledger, LongSupp
         return new FailedRange(rest, null, () -> -1);
     }
 
-    /** See {@link io.ackrecovery.log.PendingAckLog#unavailableFrom}. */
+    /** See {@link io.ackrecovery.log.ReadState#unavailableFrom}. */
     public LogGap unavailable() {
         if (ledger == null) {
             return rest;

@@ -60,13 +60,6 @@ public final class Account {
         }
     }
 
-    /** Whether the replay's read waits for room. */
-    public boolean isWaiting() {
-        synchronized (budget) {
-            return claim != null && claim.isWaiting();
-        }
-    }
-
     /** A reservation that comes later takes nothing from others. */
     public void close() {
         synchronized (budget) {

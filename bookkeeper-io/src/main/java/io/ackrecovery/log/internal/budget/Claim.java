@@ -127,7 +127,8 @@ public final class Claim {
         return resumption;
     }
 
-    boolean isWaiting() {
+    /** Whether the read waits for room. */
+    public boolean isWaiting() {
         return !resumption.isDone();
     }
 

@@ -12,10 +12,12 @@ import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.LogRead;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.ObjectMissing;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.ReadLoop;
+import io.ackrecovery.log.ReadState;
 import io.ackrecovery.log.internal.bookie.LedgerSkip;
 import java.time.Duration;
 import java.util.Optional;
@@ -63,8 +65,11 @@ record LogHistory(
     }
 
     private CompletionStage<Optional<Next>> read(Next at) {
-        return log.read(at.from(), at.isSingle() ? 1 : ReadLoop.ENTRIES, ReadLoop.BYTES)
-                .handleAsync((batch, failure) -> failure == null ? onBatch(batch, at) : onFailed(failure, at), executor)
+        CompletionStage<LogBatch> read = log.read(at.from(), at.isSingle() ? 1 : ReadLoop.ENTRIES, ReadLoop.BYTES);
+        ReadState state = LogRead.stateOf(read);
+        return read.handleAsync(
+                        (batch, failure) -> failure == null ? onBatch(batch, at) : onFailed(failure, state, at),
+                        executor)
                 .thenCompose(next -> next);
     }
 
@@ -72,11 +77,11 @@ record LogHistory(
         return completedFuture(batch.entries().stream().allMatch(entries) ? at.moveTo(batch.next()) : Optional.empty());
     }
 
-    private CompletionStage<Optional<Next>> onFailed(Throwable thrown, Next at) {
+    private CompletionStage<Optional<Next>> onFailed(Throwable thrown, ReadState read, Next at) {
         if (!(thrown instanceof LogException failure)) {
             return failedFuture(thrown);
         }
-        LogGap gap = failure instanceof LogUnavailable ? log.unavailableFrom(at.from()) : failure.gap();
+        LogGap gap = failure instanceof LogUnavailable ? read.unavailableFrom(at.from(), log) : failure.gap();
         if (gap == null) {
             return failedFuture(failure);
         }

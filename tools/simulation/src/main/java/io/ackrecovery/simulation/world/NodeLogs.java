@@ -4,8 +4,10 @@ import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.ForwardingLog;
 import io.ackrecovery.log.LogBatch;
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.LogRead;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.PendingAckLogs;
+import io.ackrecovery.log.ReadState;
 import io.ackrecovery.log.internal.Ticket;
 import io.ackrecovery.log.memory.Call;
 import java.util.Optional;
@@ -45,6 +47,31 @@ final class NodeLogs implements PendingAckLogs {
         return node.isAlive() ? world.network().call(site, call) : new CompletableFuture<>();
     }
 
+    /** A simulated log has one read at a time, which reaches the windows through the network. */
+    private final class InWindows implements ReadState {
+
+        private final SimulatedLog log;
+
+        InWindows(SimulatedLog log) {
+            this.log = log;
+        }
+
+        @Override
+        public boolean isQueued() {
+            return node.reads().latest(log).filter(Ticket::isQueued).isPresent();
+        }
+
+        @Override
+        public boolean isHeldBack() {
+            return node.reads().latest(log).filter(Ticket::isHeldBack).isPresent();
+        }
+
+        @Override
+        public Optional<String> awaitedStorage() {
+            return node.reads().latest(log).flatMap(Ticket::bookie);
+        }
+    }
+
     private final class NodeLog extends ForwardingLog {
 
         private final SimulatedLog simulated;
@@ -58,23 +85,8 @@ final class NodeLogs implements PendingAckLogs {
         @Override
         public CompletionStage<LogBatch> read(LogPosition from, int maxEntries, int maxBytes) {
             int entries = Math.min(maxEntries, node.reads().begin(simulated, from));
-            return call(
-                    new CallSite(node, simulated, Call.READ, from, entries), () -> log.read(from, entries, maxBytes));
-        }
-
-        @Override
-        public boolean isQueued() {
-            return node.reads().latest(simulated).filter(Ticket::isQueued).isPresent();
-        }
-
-        @Override
-        public boolean isHeldBack() {
-            return node.reads().latest(simulated).filter(Ticket::isHeldBack).isPresent();
-        }
-
-        @Override
-        public Optional<String> awaitedStorage() {
-            return node.reads().latest(simulated).flatMap(Ticket::bookie);
+            CallSite site = new CallSite(node, simulated, Call.READ, from, entries);
+            return LogRead.of(call(site, () -> log.read(from, entries, maxBytes)), new InWindows(simulated));
         }
 
         @Override

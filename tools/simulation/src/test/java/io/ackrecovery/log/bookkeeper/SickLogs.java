@@ -3,9 +3,12 @@ package io.ackrecovery.log.bookkeeper;
 import io.ackrecovery.log.ForwardingLog;
 import io.ackrecovery.log.LogBatch;
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.LogRead;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.PendingAckLogs;
+import io.ackrecovery.log.ReadState;
+import io.ackrecovery.log.internal.ReadsInTurn;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,6 +23,13 @@ final class SickLogs implements PendingAckLogs {
 
     /** How long a call takes to fail, unless it hangs. */
     static final Duration REFUSAL = Duration.ofMillis(20);
+
+    private static final ReadState AT_SILENT_BOOKIE = new ReadState() {
+        @Override
+        public Optional<String> awaitedStorage() {
+            return Optional.of("bookie");
+        }
+    };
 
     enum Cause {
         OPEN_FAILS,
@@ -62,13 +72,9 @@ final class SickLogs implements PendingAckLogs {
         return call(name, true, () -> logs.open(name, abandoned)).thenApply(open -> new ForwardingLog(open) {
             @Override
             public CompletionStage<LogBatch> read(LogPosition from, int maxEntries, int maxBytes) {
-                return call(name, false, () -> open.read(from, maxEntries, maxBytes));
-            }
-
-            /** As for a bookie that is silent. */
-            @Override
-            public Optional<String> awaitedStorage() {
-                return sick.containsKey(name) ? Optional.of("bookie") : super.awaitedStorage();
+                ReadsInTurn state = new ReadsInTurn();
+                state.follow(LogRead.of(new CompletableFuture<>(), AT_SILENT_BOOKIE));
+                return LogRead.of(call(name, false, () -> state.follow(open.read(from, maxEntries, maxBytes))), state);
             }
         });
     }
