@@ -95,7 +95,7 @@ public final class CountedLoads implements AutoCloseable {
 
     /** The parameters are those of {@link BrokerCluster#start}. */
     public CountedLoads(String provider, java.util.function.Consumer<ServiceConfiguration> change) throws Exception {
-        cluster = BrokerCluster.withProductionQueues(COPIES);
+        cluster = BrokerCluster.withoutGarbageCollection(COPIES);
         steps = new LockStep(cluster);
         broker = cluster.runWithoutClient(provider, conf -> {
             BrokerCluster.useDefaults(conf);
@@ -119,6 +119,7 @@ public final class CountedLoads implements AutoCloseable {
         conf.setRetentionCheckIntervalInSeconds(day);
         conf.setTransactionBufferSnapshotMinTimeInMillis((int) TimeUnit.DAYS.toMillis(1));
         conf.setBrokerDeleteInactiveTopicsEnabled(false);
+        conf.getProperties().setProperty("ackRecoveryHangingInterval", "1h");
     }
 
     /** From now on, the broker forgets before each load what it has read from the metadata store. */

@@ -4,6 +4,7 @@ import com.google.common.collect.Streams;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.apache.bookkeeper.proto.BookieProtocol;
 import org.apache.jute.BinaryInputArchive;
 import org.apache.jute.InputArchive;
@@ -19,8 +20,8 @@ import org.apache.zookeeper.server.Request;
 public record StorageRequest(String operation, String subject) {
     private static final String LEDGER = "ledger ";
 
-    /** Pulsar sends this every few seconds. */
-    private static final StorageRequest SESSION_CHECK = new StorageRequest("exists", "/");
+    /** Pulsar checks its session, and Pulsar 5 sweeps the transactions of scalable topics. */
+    private static final Pattern PERIODIC = Pattern.compile("exists /|[a-zA-Z]+ /txn/.*");
 
     public static String ledger(long id) {
         return LEDGER + id;
@@ -35,10 +36,10 @@ public record StorageRequest(String operation, String subject) {
         return toString().replaceAll("[0-9]+", "N");
     }
 
-    /** Pulsar sends operations that coincide in one request. Those that only keep a session are left out. */
+    /** Pulsar sends operations that coincide in one request. Pings and periodic ones are left out. */
     static List<StorageRequest> ofZooKeeper(Request request) throws IOException {
         return operationsOf(request).stream()
-                .filter(operation -> !operation.equals(SESSION_CHECK))
+                .filter(operation -> !PERIODIC.matcher(operation.toString()).matches())
                 .toList();
     }
 
