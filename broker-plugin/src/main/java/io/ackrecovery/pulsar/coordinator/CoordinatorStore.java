@@ -160,16 +160,18 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
 
     /** See {@link StoredCommits#readAtEndOf}. */
     PendingAckLog withDecisions(PendingAckLog replayed) {
-        return commits.readAtEndOf(replayed, transactions, this::readOwnIds);
+        return commits.readAtEndOf(
+                replayed,
+                transactions,
+                this::syncAndReadIds,
+                () -> keptIds.readAfterSync().thenAccept(stored -> kept = stored));
     }
 
     /** Returns the forgotten transactions. */
-    private CompletableFuture<Set<TxnId>> readOwnIds() {
-        return keptIds.read()
-                .thenAcceptBoth(decisions.highestOf(keptIds.coordinator()), (stored, decided) -> {
-                    kept = stored;
-                    highestDecided = decided;
-                })
+    private CompletableFuture<Set<TxnId>> syncAndReadIds() {
+        return keptIds.sync()
+                .thenAcceptBoth(
+                        decisions.highestOf(keptIds.coordinator()), (synced, decided) -> highestDecided = decided)
                 .thenCombine(forgotten.read(), (read, lost) -> lost);
     }
 

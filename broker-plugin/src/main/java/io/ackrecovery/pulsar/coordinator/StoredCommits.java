@@ -30,23 +30,27 @@ final class StoredCommits {
     }
 
     /**
-     * Returns a log whose replay ends only when the decisions are read, so that a failure is retried like any other. They
-     * are read during the check of the owner, which needs the same round trip.
+     * Returns a log whose replay ends only when the decisions are read, so that a failure is retried like any other. That
+     * takes two round trips, of which the check of the owner shares the first.
      *
-     * @param others reads the transactions that the coordinator has without a record
+     * @param others syncs the store, and reads the transactions that the coordinator has without a record
+     * @param alongside a further read that needs the sync
      */
     PendingAckLog readAtEndOf(
             PendingAckLog replayed,
             CoordinatorTransactions transactions,
-            Supplier<CompletableFuture<Set<TxnId>>> others) {
+            Supplier<CompletableFuture<Set<TxnId>>> others,
+            Supplier<CompletableFuture<Void>> alongside) {
         return new ForwardingLog(replayed) {
             @Override
             public CompletionStage<Void> confirmOwned() {
                 List<TxnId> recorded = transactions.uncommitted();
                 CompletableFuture<List<TxnId>> found = Stages.call(others)
-                        .thenCompose(more -> decisions.committed(Stream.concat(recorded.stream(), more.stream())
-                                .distinct()
-                                .toList()));
+                        .thenCompose(more -> decisions
+                                .committed(Stream.concat(recorded.stream(), more.stream())
+                                        .distinct()
+                                        .toList())
+                                .thenCombine(Stages.call(alongside), (commits, read) -> commits));
                 return Stages.classified(
                         super.confirmOwned().thenCompose(owned -> found).thenAccept(committed::addAll),
                         FailureContext.of(name(), "read the operators' decisions"));

@@ -24,9 +24,17 @@ public record StoredKeptIds(MetadataStore store, long coordinator) {
 
     /** Sees every write that has completed, also one of another broker through another server of the store. */
     public CompletableFuture<KeptIds> read() {
-        return StockInternals.sync(store, path())
-                .thenCompose(current -> store.get(path()))
-                .thenApply(this::parse);
+        return sync().thenCompose(current -> readAfterSync());
+    }
+
+    /** The first half of {@link #read}. Later reads of other nodes are as current. */
+    public CompletableFuture<Void> sync() {
+        return StockInternals.sync(store, path());
+    }
+
+    /** The second half of {@link #read}. */
+    public CompletableFuture<KeptIds> readAfterSync() {
+        return store.get(path()).thenApply(this::parse);
     }
 
     /** Fails if another broker changes them at the same time. Can be repeated. */

@@ -19,6 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.metadata.api.MetadataStore;
@@ -69,6 +71,21 @@ class StoredCommitsTest {
     }
 
     @Test
+    void theOtherReadFollowsTheSyncAndItsFailureIsRetried() {
+        CompletableFuture<Set<TxnId>> synced = new CompletableFuture<>();
+        AtomicBoolean wasRead = new AtomicBoolean();
+        CompletableFuture<Void> ended = endReplay(synced, () -> {
+            wasRead.set(true);
+            return failedFuture(new MetadataStoreException("down"));
+        });
+        assertThat(wasRead).isFalse();
+
+        synced.complete(Set.of());
+
+        assertThatThrownBy(ended::join).hasCauseInstanceOf(LogUnavailable.class);
+    }
+
+    @Test
     void aTimeoutCannotAbortATransactionWhileItsCommitIsStored() {
         MLTransactionLogImpl log = mock(MLTransactionLogImpl.class);
         when(log.closeAsync()).thenReturn(completedFuture(null));
@@ -94,14 +111,18 @@ class StoredCommitsTest {
     }
 
     private void endReplay(CompletableFuture<Set<TxnId>> forgotten) {
+        endReplay(forgotten, () -> completedFuture(null)).join();
+    }
+
+    private CompletableFuture<Void> endReplay(
+            CompletableFuture<Set<TxnId>> forgotten, Supplier<CompletableFuture<Void>> alongside) {
         PendingAckLog log = mock(PendingAckLog.class);
         when(log.name()).thenReturn("log");
         when(log.confirmOwned()).thenReturn(completedFuture(null));
         CoordinatorTransactions transactions = mock(CoordinatorTransactions.class);
         when(transactions.uncommitted()).thenReturn(List.of(RECORDED, ABORTED, UNDECIDED));
-        commits.readAtEndOf(log, transactions, () -> forgotten)
+        return commits.readAtEndOf(log, transactions, () -> forgotten, alongside)
                 .confirmOwned()
-                .toCompletableFuture()
-                .join();
+                .toCompletableFuture();
     }
 }
