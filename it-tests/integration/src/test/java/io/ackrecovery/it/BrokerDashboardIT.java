@@ -114,6 +114,9 @@ class BrokerDashboardIT {
         String topic = NAMESPACE + "invoices";
         Map<Long, LedgerMetadata> saved = loseLedgerOfEach(topic, "first", "second");
         page.await("#health", "2 recoveries have stopped");
+        page.click("#health li:first-child p button");
+        page.await("#retry-title", "Retry 2 stopped");
+        page.click("#cancel-retry");
         page.await("#retry-all", "Retry 2 stopped");
         page.click("#retry-all");
         page.await("#retry-dialog", "reloads its topic");
@@ -173,6 +176,16 @@ class BrokerDashboardIT {
         assertThat(browser.script("return document.getElementById('diagnose-topic').value")
                         .asText())
                 .isEqualTo("payments");
+        page.await("#retry-all", "Retry 1 stopped");
+        page.click("#diagnose-result [aria-label^='Preview the skip']");
+        page.await("#preview-gap", "ledger " + lost);
+        browser.press(Dashboard.ESCAPE);
+        page.click("#diagnose-result [aria-label^='Retry']");
+        page.await("#question", "Retry this recovery?", "reloads the topic");
+        page.click("#confirm");
+        page.await("#message", "The recovery has stopped again.");
+        browser.back();
+        page.await("#diagnose-result", "ledger " + lost);
         browser.back();
         page.awaitNo("#diagnose-dialog");
 
@@ -198,7 +211,7 @@ class BrokerDashboardIT {
     }
 
     @Test
-    void commitsAndAbortsTransactionsInDoubtOnlyAfterAQuestion() throws Exception {
+    void commitsAndAbortsTransactionsInDoubtOnlyAfterAPreview() throws Exception {
         HangingCases cases = new HangingCases(broker);
         TxnID committed =
                 cases.send(NAMESPACE + "committed", Duration.ofHours(1)).getTxnID();
@@ -214,22 +227,29 @@ class BrokerDashboardIT {
         page.click("#confirm-skip");
 
         page.click(button("Abort", committed));
-        page.await("#question", "Abort transaction " + committed, "its messages are lost", "cannot be undone");
-        page.click("#cancel");
-        assertThat(browser.script("return document.activeElement.ariaLabel").asText())
-                .isEqualTo("Abort transaction " + committed);
+        page.await("#transaction-step", "Abort it?", "hides its messages", "cannot be undone");
+        page.click("#cancel-end");
+        page.await(button("Commit", committed), "Commit");
+        assertThat(page.focused()).isEqualTo("details-name");
         screenshots("doubts");
 
         page.click(button("Commit", committed));
+        page.await("#confirm-end:enabled", "Commit");
         screenshots("commit");
-        assertThat(page.inView("#details footer button")).containsExactly("Commit transaction " + committed, "Cancel");
-        page.click("#confirm");
-        page.await("#message", committed + " has ended");
+        assertThat(page.inView("#transaction-dialog footer button"))
+                .containsExactly("Commit transaction " + committed, "Cancel");
+        page.click("#confirm-end");
+        page.await("#transaction-message", committed + " is committed");
+        page.click("#cancel-end");
         page.click(button("Abort", aborted));
-        page.click("#confirm");
-        page.await("#message", aborted + " has ended");
-        page.await("#details-history", "transaction committed", "transaction aborted");
+        page.click("#confirm-end:enabled");
+        page.await("#transaction-message", aborted + " is aborted");
+        page.click("#cancel-end");
+        page.await("#details-phase", "Recovered");
         assertThat(browser.text("#details-doubt")).doesNotContain(committed.toString(), aborted.toString());
+        browser.press(Dashboard.ESCAPE);
+        page.click("#history");
+        page.await("#history-events", committed.toString(), aborted.toString());
 
         assertThat(delivered("committed")).containsExactly(0, 1);
         assertThat(delivered("aborted")).containsExactly(1);
@@ -256,7 +276,7 @@ class BrokerDashboardIT {
     }
 
     private static String button(String end, TxnID transaction) {
-        return "[aria-label='%s transaction %s']".formatted(end, transaction);
+        return "#details [aria-label='%s transaction %s']".formatted(end, transaction);
     }
 
     /** Without a slash at the end of the path. */

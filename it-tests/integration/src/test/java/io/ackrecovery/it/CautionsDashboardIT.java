@@ -100,9 +100,12 @@ class CautionsDashboardIT {
                 const real = fetch;
                 const report = {count: 2, notKnown: [], transactions: %s};
                 window.fetch = (url, options) => (/hanging/.test(url) ? Promise.resolve(Response.json(report)) : real(url, options));
-                import("./assets/hanging.js").then((page) => page.watchHanging({headers: () => ({})}));
+                import("./assets/hanging.js").then((page) => new page.HangingTransactions({access: {headers: () => ({})}, connection: {}}, () => {}).poll());
                 """.formatted(new ObjectMapper().writeValueAsString(transactions)));
-        Pause.until(() -> browser.text("#hanging").contains("'(0,901)'"));
+        Pause.until(() -> {
+            browser.script("document.querySelectorAll('#hanging details').forEach((each) => { each.open = true; })");
+            return browser.text("#hanging").contains("'(0,901)'");
+        });
 
         String shown = browser.text("#hanging");
         assertThat(cautions(shown.substring(0, shown.indexOf("pulsar-admin ack-recovery end-"))))
@@ -128,7 +131,7 @@ class CautionsDashboardIT {
                 .isEqualTo(cautions);
 
         Pause.until(() -> browser.text("#count").matches("[1-9].*"));
-        browser.click("#health details li p button");
+        browser.click("#health [aria-label^='Preview the skip']");
         Pause.until(() -> !browser.text("#preview-notes").isEmpty());
         assertThat(cautions(browser.text("#preview-notes"))).isEqualTo(cautions);
 
@@ -164,10 +167,11 @@ class CautionsDashboardIT {
         assertThat(cautions(browser.text("#details"))).isEqualTo("CLIENTS_MAY_RUN");
 
         browser.click("#details-doubt li:last-child button");
-        assertThat(cautions(browser.text("#details"))).isEqualTo("CLIENTS_MAY_RUN");
-        browser.click("#confirm");
-        Pause.until(() -> browser.text("#message").contains("has ended"));
-        assertThat(cautions(browser.text("#details"))).isEqualTo("CLIENTS_MAY_RUN");
+        Pause.until(() -> !browser.text("#confirm-end:enabled").isEmpty());
+        assertThat(cautions(browser.text("#transaction-dialog"))).isEqualTo("CLIENTS_MAY_RUN");
+        browser.click("#confirm-end");
+        Pause.until(() -> browser.text("#transaction-message").contains("is committed"));
+        assertThat(cautions(browser.text("#transaction-dialog"))).isEqualTo("CLIENTS_MAY_RUN");
     }
 
     @Test
@@ -189,6 +193,7 @@ class CautionsDashboardIT {
                 .containsOnlyOnce(Caution.ASK_OTHER_CLUSTER.line())
                 .containsSubsequence(Caution.ASK_OTHER_CLUSTER.line(), "--commit", "--abort", "--commit", "--abort");
         assertEachStepHasOneTransaction("#diagnose-result");
+        assertThat(browser.text("#diagnose-result")).containsSubsequence("Commit …", "Abort …", "Commit …", "Abort …");
         assertThat(Accessibility.violations(browser)).isEmpty();
         broker.unload(topic);
     }
@@ -202,7 +207,6 @@ class CautionsDashboardIT {
                 const report = {count: 0, transactions: [], notKnown: [], notExamined: ["the doubts"]};
                 window.fetch = (url, options) => (/diagnosis|hanging/.test(url)
                   ? Promise.resolve(Response.json(/hanging/.test(url) ? report : diagnosis)) : real(url, options));
-                import("./assets/diagnose.js").then((page) => page.watchHealth({headers: () => ({})}, () => false));
                 """);
 
         Pause.until(() -> browser.text("#health").matches("(?s)Whether anything is wrong.*the bookies.*")

@@ -48,7 +48,8 @@ class HangingDashboardIT {
 
             TxnID transaction = new HangingCases(broker).sendAfterCommit(TOPIC);
             String command = api.awaitHanging(transaction).at("/commands/0").asText();
-            Pause.until(() -> browser.text("#hanging code").equals(command));
+            page.click("#hanging .transaction summary");
+            page.await("#hanging code", command);
             assertThat(browser.text("#hanging"))
                     .contains(
                             transaction + " is unknown to its coordinator, open for ",
@@ -66,6 +67,12 @@ class HangingDashboardIT {
                 browser.screenshot(Path.of("target/screenshots/hanging" + (dark ? "-phone" : "") + ".png"));
                 assertThat(Accessibility.violations(browser)).isEmpty();
             }
+
+            page.click("#hanging .actions button");
+            page.await("#transaction-message", "Both ends may be wrong, so the page sends none");
+            assertThat(page.inView("#transaction-dialog footer button")).containsExactly("Close");
+            assertThat(browser.text("#transaction-facts")).contains("<i>orders");
+            page.click("#cancel-end");
 
             assertThat(api.send(transaction, "commit")).startsWith("200");
             Pause.until(() -> browser.text("#hanging").isEmpty());
@@ -94,13 +101,15 @@ class HangingDashboardIT {
         browser.open(broker.api() + "/");
         Pause.until(() -> browser.text("#hanging-title").startsWith("10 ")
                 && browser.text("#health").contains("hang."));
-        Pause.until(() -> !browser.text("#hanging code").isEmpty());
+        Pause.until(() -> browser.text("#hanging").contains("5 more"));
         browser.screenshot(Path.of("target/screenshots/hanging-incident.png"));
 
         assertThat(pixels(browser, "nodes", "clientHeight"))
                 .isPositive()
                 .isEqualTo(pixels(browser, "nodes", "scrollHeight"));
-        assertThat(browser.text("#scroll")).contains("coordinator 0");
+        browser.click("#to-recoveries");
+        Pause.until(() -> browser.text("#scroll").contains("coordinator 0"));
+        browser.click("#hanging .transaction summary");
         assertThat(browser.text("#hanging"))
                 .containsOnlyOnce("counter jumps")
                 .containsSubsequence("counter jumps", "end-transaction --transaction");

@@ -46,7 +46,7 @@ class IncidentDashboardIT {
                     && browser.text("#health").contains("5 transactions hang")
                     && browser.text("#health").contains("2 long transactions")
                     && browser.text("#hanging-title").startsWith("5 hanging transactions")
-                    && !browser.text("#hanging code").isEmpty());
+                    && !browser.text("#hanging .actions").isEmpty());
             browser.screenshot(PICTURES.resolve("incident.png"));
 
             assertThat(inView(browser, "#health summary, #hanging-title"))
@@ -68,6 +68,7 @@ class IncidentDashboardIT {
 
             browser.click(SKIP + " .command button");
             assertThat(browser.paste("#search")).isEqualTo(preview);
+            browser.click("#hanging .transaction summary");
             browser.click("#hanging li li .command:last-child button");
             assertThat(browser.paste("#search"))
                     .contains("end-transaction")

@@ -144,7 +144,7 @@ class HealthIT {
             browser.screenshot(Path.of("target/screenshots/health.png"));
             String skip = browser.text("#health li:nth-child(3) .command:last-child code");
             Pause.until(() -> browser.text("#retry-all").startsWith("Retry 1"));
-            browser.script("document.querySelector('#health p button').click()");
+            browser.script("document.querySelector('#health [aria-label^=Preview]').click()");
             Pause.until(() -> browser.text("#preview-gap").contains("ledger"));
             assertThat(browser.text("#details")).contains("payments are blocked", "processed twice");
             shell.paste(skip);

@@ -69,6 +69,14 @@ final class Routes {
             entry("assets/table.js", Content.SCRIPT),
             entry("assets/details.js", Content.SCRIPT),
             entry("assets/finding.js", Content.SCRIPT),
+            entry("assets/incident.css", Content.CSS),
+            entry("assets/actions.js", Content.SCRIPT),
+            entry("assets/decision.js", Content.SCRIPT),
+            entry("assets/ending.js", Content.SCRIPT),
+            entry("assets/health.js", Content.SCRIPT),
+            entry("assets/reach.js", Content.SCRIPT),
+            entry("assets/repair.js", Content.SCRIPT),
+            entry("assets/transaction.js", Content.SCRIPT),
             entry("assets/legend.js", Content.SCRIPT),
             entry("assets/sparkline.js", Content.SCRIPT));
 

@@ -8,12 +8,16 @@ import {Details} from "./details.js";
 import {byId, keepFocus, setText, showText} from "./elements.js";
 import {Feed} from "./feed.js";
 import {fullName, number, PHASES, plural, span} from "./format.js";
-import {offerDiagnosis, watchHealth} from "./diagnose.js";
-import {watchHanging} from "./hanging.js";
+import {offerDecisions} from "./decision.js";
+import {offerDiagnosis} from "./diagnose.js";
+import {HangingTransactions} from "./hanging.js";
+import {Health} from "./health.js";
 import {offerHistory} from "./history.js";
 import {offerLegends} from "./legend.js";
 import {Nodes} from "./nodes.js";
+import {offerJumpToRecoveries} from "./reach.js";
 import {Recoveries} from "./recoveries.js";
+import {offerRepairPreview} from "./repair.js";
 import {RetryAll} from "./retry.js";
 import {missingText, scope} from "./scope.js";
 import {drawSparkline} from "./sparkline.js";
@@ -36,7 +40,8 @@ address.watch(showFilter);
 const access = new Access(() => {
   connection.show("connecting", "", new Date());
   feed.restart();
-  refreshHealth();
+  health.poll();
+  hanging.poll();
 });
 const connection = new Connection(access);
 const nodes = new Nodes(byId("nodes"), {access, address}, () => {
@@ -45,12 +50,21 @@ const nodes = new Nodes(byId("nodes"), {access, address}, () => {
   recoveries.reset(nodes.here);
   draw();
   feed.restart();
+  hanging.poll();
 });
-const page = {access, address, connection, nodes, recoveries};
+const hanging = new HangingTransactions({access, address, connection}, () => {
+  health.draw();
+  health.poll();
+});
+const page = {access, address, connection, hanging, nodes, recoveries};
+const health = new Health(page);
 const feed = new Feed(access, {
   hello: ({node}) => {
     byId("node").textContent = node;
-    access.loadRights().then(draw);
+    access.loadRights().then(() => {
+      health.draw();
+      draw();
+    });
     nodes.connect(node);
     recoveries.beginLoading();
   },
@@ -88,15 +102,11 @@ const details = new Details(page, (recovery) => {
     table.focus(recoveries.locate(recovery)?.key);
   }
   keepFocus(byId("history"));
+  // The next step of an incident must not wait for the next poll.
+  health.poll();
 });
 const retryAll = new RetryAll(page);
-const refreshHealth = watchHealth(access, (isWanted) => {
-  const recovery = recoveries.find((each) => each.skippable && isWanted(each));
-  if (recovery) {
-    details.open(recovery, "skip");
-  }
-  return Boolean(recovery);
-});
+const drawDecision = offerDecisions(page);
 const phaseButtons = new Map();
 let outageSince = null;
 let drawing = false;
@@ -124,6 +134,8 @@ function drawNow() {
   table.show(shown);
   details.update();
   retryAll.update(shown);
+  hanging.draw();
+  drawDecision();
   const summary = recoveries.summary;
   if (summary !== null) {
     drawSummary(summary, recoveries.byPhase);
@@ -211,6 +223,8 @@ document.addEventListener("keydown", (event) => {
 });
 offerDiagnosis(page);
 offerHistory(page);
+offerRepairPreview(page);
+offerJumpToRecoveries();
 address.announce();
 setInterval(() => {
   recoveries.measureRate();
@@ -223,4 +237,5 @@ setInterval(() => {
 }, 1000);
 feed.run();
 nodes.run();
-watchHanging(access);
+health.poll();
+hanging.poll();

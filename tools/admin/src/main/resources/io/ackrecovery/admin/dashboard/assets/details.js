@@ -1,17 +1,18 @@
 // The dialog of the recovery that the address names. It draws an OpenedRecovery, and passes clicks to it.
 
 import {byId, keepFocus, setChildren, setText, showText} from "./elements.js";
-import {caution, element, IS_BROKER, paragraphs} from "./finding.js";
+import {caution, IS_BROKER} from "./finding.js";
 import {badge, fullName, gapText, item, plural, progressText, shortCause, shortName, timeLeft, waiting} from "./format.js";
 import {historyItem} from "./history.js";
 import {OpenedRecovery} from "./opened.js";
 import {drawPreview, drawQuestion} from "./steps.js";
+import {cautionItem, cautionsOf} from "./transaction.js";
 
 /** By the newest event of the history. */
 const RESULTS = {stopped: "The recovery has stopped again.", complete: "The recovery has succeeded.", partial: "The recovery has ended without some data."};
 
 /** Those that the address can name. */
-const STEPS = ["skip", "close"];
+const STEPS = ["retry", "skip", "close"];
 
 export class Details {
   #dialog = byId("details");
@@ -23,7 +24,7 @@ export class Details {
   #drawnStep = null;
 
   /**
-   * @param page {access, address, connection, nodes, recoveries}
+   * @param page {access, address, connection, hanging, nodes, recoveries}
    * @param closed called with the recovery when the dialog has closed
    */
   constructor(page, closed) {
@@ -31,21 +32,19 @@ export class Details {
     this.#closed = closed;
     page.address.leaveWith("recovery", this.#dialog);
     page.address.watch(() => this.update());
-    const onClick = (id, action) => byId(id).addEventListener("click", (event) => action(event.target));
+    const onClick = (id, action) => byId(id).addEventListener("click", action);
     onClick("retry", () => this.#opened.send({name: "retry"}));
     onClick("skip", () => this.#opened.askToSkip());
     onClick("preview-again", () => this.#opened.askToSkip());
     onClick("close-recovery", () => this.#opened.ask({name: "close"}));
-    onClick("details-doubt", ({dataset}) => dataset.name && this.#opened.ask({...dataset}));
     onClick("cancel", () => this.#opened.ask(null));
     onClick("confirm", () => this.#opened.send(this.#opened.step));
     onClick("confirm-skip", () => this.#opened.send(this.#opened.step));
     byId("consent").addEventListener("change", () => this.#draw());
   }
 
-  /** @param step "skip" for its preview */
-  open({id, node}, step = "") {
-    this.#page.address.open("recovery", {id, node: node ?? "", step});
+  open({id, node}) {
+    this.#page.address.open("recovery", {id, node: node ?? ""});
   }
 
   /** Opens, follows or closes the recovery, after a change of the address or of the list. */
@@ -100,10 +99,11 @@ export class Details {
     if (opened === null) {
       return;
     }
-    const {access, address, connection, recoveries} = this.#page;
+    const {access, address, connection, hanging, recoveries} = this.#page;
     const offers = (step) => opened.permits(step) && !access.commandsRefused && !connection.isStale;
     drawStatus(opened, recoveries.missing);
-    drawFacts(opened, offers);
+    drawFacts(opened);
+    drawDoubts(opened, hanging);
     const before = this.#drawnStep;
     this.#drawnStep = opened.step;
     drawStep(opened, before !== opened.step);
@@ -129,10 +129,7 @@ export class Details {
   }
 }
 
-function askerOf({name, transaction}) {
-  return transaction ? [...byId("details-doubt").querySelectorAll("button")].find(({dataset}) => dataset.name === name && dataset.transaction === transaction)
-    : byId(name === "skip" ? "skip" : "close-recovery");
-}
+const askerOf = ({name}) => byId(name === "close" ? "close-recovery" : name);
 
 function drawStatus({recovery, isGone, accepted}, missing) {
   setText(byId("details-name"), fullName(recovery));
@@ -156,7 +153,7 @@ function goneText(silence, accepted) {
     return `The state of this recovery is not known: ${silence}.`;
   }
   const why = !IS_BROKER ? "it was closed, or its log was deleted"
-    : accepted && !accepted.transaction ? "a broker unloads the log for a retry or skip" : "its topic was unloaded or deleted";
+    : accepted ? "a broker unloads the log for a retry or skip" : "its topic was unloaded or deleted";
   return `This recovery is no longer listed: ${why}. If it starts again, it appears here.`;
 }
 
@@ -171,31 +168,26 @@ function effect(recovery) {
   return `Consumers of ${shortName(recovery)} are blocked${mayBeNew ? ", or only their transactions if the subscription had no log yet" : ""}.`;
 }
 
-function drawFacts({recovery, isGone, step, cautions}, offers) {
-  const {id, phase, canSkip, gaps = [], inDoubt = [], history = []} = recovery;
+function drawFacts({recovery, isGone, step}) {
+  const {id, phase, canSkip, gaps = [], history = []} = recovery;
   byId("details-facts").hidden = isGone || step !== null;
   setText(byId("details-cause"), shortCause(recovery) || "none");
   byId("details-advice").hidden = phase !== "stopped" || !canSkip;
   byId("details-gaps-section").hidden = gaps.length === 0;
   setChildren(byId("details-gaps"), gaps.map(gapText), item);
-  // A preview has its own.
-  byId("details-cautions").hidden = step?.name === "skip";
-  setChildren(byId("details-cautions"), [...cautions], (text) => paragraphs([caution(text)])[0]);
-  byId("details-doubt-section").hidden = isGone || step !== null || phase !== "recovered" || inDoubt.length === 0;
-  setChildren(byId("details-doubt"), inDoubt.map((transaction) => ({transaction, canEnd: offers({name: "commit", transaction})})), doubtItem);
   byId("details-history-section").hidden = isGone || step !== null || history.length === 0;
   setChildren(byId("details-history"), history, (event) => historyItem(event, id));
 }
 
-function doubtItem({transaction, canEnd}) {
-  const button = (name, label) => {
-    const created = element("button", `${label} …`);
-    created.type = "button";
-    created.setAttribute("aria-label", `${label} transaction ${transaction}`);
-    Object.assign(created.dataset, {name, transaction});
-    return created;
-  };
-  return element("li", transaction, ...(canEnd ? [button("commit", "Commit"), button("abort", "Abort")] : []));
+/** Each is the same item as among the hanging transactions. One that is not there yet, or does not hang, can be examined. */
+function drawDoubts({recovery: {kind, topic, phase, inDoubt = []}, isGone, step, cautions}, hanging) {
+  const transactions = inDoubt.map((transaction) => hanging.find(transaction) ?? {transaction, kind: "unlisted"});
+  const ofEnds = cautionsOf(transactions).filter(({text}) => !cautions.includes(text));
+  // A preview has its own.
+  byId("details-cautions").hidden = step?.name === "skip";
+  setChildren(byId("details-cautions"), [...cautions.map(caution), ...ofEnds], cautionItem);
+  byId("details-doubt-section").hidden = isGone || step !== null || phase !== "recovered" || inDoubt.length === 0;
+  hanging.drawIn(byId("details-doubt"), transactions, kind === "transaction_buffer" ? topic : "");
 }
 
 function drawStep({step, recovery}, isNew) {
@@ -233,9 +225,6 @@ function message(opened, {commandsRefused}) {
   const {recovery, step, accepted, sending, error} = opened;
   if (sending || error) {
     return error || "Sending …";
-  }
-  if (accepted?.transaction) {
-    return `Transaction ${accepted.transaction} has ended: you have ${accepted.name === "commit" ? "committed" : "aborted"} it.`;
   }
   const blocked = opened.isGone ? "" : obstacle(recovery);
   if (accepted) {

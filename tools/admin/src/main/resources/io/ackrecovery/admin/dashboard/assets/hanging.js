@@ -1,69 +1,50 @@
-// The hanging transactions of one broker or all, with the commands that end them.
+// The hanging transactions of all brokers. Each is one item, with the facts of every broker that lists it.
 
-import {byId} from "./elements.js";
-import {caution, element, groups, IS_BROKER, link, paragraphs, step} from "./finding.js";
-import {checkResult, plural, shortName, span, topicName} from "./format.js";
+import {byId, setChildren, setText, showText} from "./elements.js";
+import {acceptedEnds, distinct, earliest, rulingUrl} from "./ending.js";
+import {groups, IS_BROKER} from "./finding.js";
+import {checkResult, plural} from "./format.js";
 import {isUncertain, request} from "./requests.js";
-import {addMissing, missingText, reportUrl} from "./scope.js";
+import {addMissing, missingText, scope} from "./scope.js";
+import {cautionItem, cautionsOf, drawTransactions, effect} from "./transaction.js";
 
 const POLL_MILLIS = 5_000;
 
 const NOT_KNOWN = "Whether transactions hang is not known";
 
-const KINDS = {
-  unknown_to_coordinator: "is unknown to its coordinator",
-  overdue: "is open after its timeout",
-  in_doubt: "is in doubt, and hangs unless its client ends it",
-  stuck_committing: "is stuck while committing",
-  stuck_aborting: "is stuck while aborting",
-};
+/** A transaction with one of these facts reaches no more logs, so one search can serve many. */
+const GONE = ["forgotten", "erased", "never_assigned"];
 
-/** A coordinator also lists participants in which the transaction has ended. */
-function effect(same) {
-  const holding = same.flatMap((each) => each.participants).filter(({holds}) => holds);
-  const topics = holding.filter(({subscription}) => subscription === null);
-  const names = [...new Set((topics.length > 0 ? topics : holding).map(shortName))];
-  const who = names[0] + (names.length > 1 ? ` and ${names.length - 1} more` : "");
-  if (names.length === 0) {
-    return "Clients can be waiting for the end of these transactions.";
-  }
-  return topics.length > 0 ? `Consumers of ${who} are blocked.` : `Acknowledgements of ${who} stay pending.`;
+/** The command of one broker finds the topics of the others. One with topics needs no search for that. */
+function commandsFor(end, reports) {
+  const offering = reports.filter(({commandParts}) => commandParts.decisions.includes(end));
+  const report = offering.find(({commandParts}) => commandParts.topics.length > 0) ?? offering[0];
+  const at = report?.commandParts.decisions.indexOf(end);
+  return report ? [{end, command: report.commands[at], preview: report.commandParts.previews[at]}] : [];
 }
 
-/** The broker has the words for a ruling. If it does not answer with them, the report's warnings stand in. */
-async function adviceFor(access, {facts, warnings, pending}) {
-  const {ok, body} = facts?.length > 0 && !pending ? await request(access, "GET", `api/v1/ruling?facts=${facts.join(",")}`) : {ok: false};
-  const preview = (end) => ({action: `Read the preview before you ${end} it. That cannot be undone.`});
-  return (ok && body.advice)
-    || {paragraphs: (warnings ?? []).map(caution), commit: preview("commit"), abort: preview("abort"), section: "docs/hanging.md#find-and-end-them"};
-}
-
-/** A broker that has not begun a transaction knows only since when it has seen it. */
-function ageText({ageInMillis, firstMessage}) {
-  return firstMessage?.ageInMillis > ageInMillis ? `${span(firstMessage.ageInMillis)} by its producer's clock` : `at least ${span(ageInMillis)}`;
-}
-
-/** Each transaction has its own commands, so that no block of them ends several. */
-function transactionItem({transaction, kind, participants, commands, commandParts, firstMessage, node, index}, advice) {
-  const {decisions, previews} = commandParts;
-  const age = element("span");
-  age.dataset.index = index;
-  return element("li", element("p", element("b", transaction), `${node ? ` on ${node}` : ""} ${KINDS[kind] ?? kind}`, age),
-    ...(firstMessage ? [element("p", `${firstMessage.text} ${firstMessage.keyText}`)] : []),
-    ...paragraphs(participants.map((each) => `${topicName(each)}${each.subscription === null ? "" : `, subscription ${each.subscription}`}: ${each.state}`)),
-    element("ul", ...commands.map((command, at) => step([advice[decisions[at]].action], [{command, preview: previews[at]}]))));
-}
-
-/** Transactions with the same facts share their explanation. */
-async function causeItem(access, same) {
-  const [first] = same;
-  const advice = await adviceFor(access, first);
-  const transactions = element("ul", ...same.map((each) => transactionItem(each, advice)));
-  transactions.className = "plain";
-  return element("li", element("b", effect(same)),
-    ...paragraphs([first.reason && `Decision: ${first.outcome}. Evidence: ${first.reason}.`, ...advice.paragraphs].filter(Boolean)),
-    link(advice.section),
-    transactions);
+/**
+ * One broker may have the marker of a transaction that another holds, or have yet to search its logs.
+ *
+ * @param rule resolves to the ruling for some facts, or to null
+ */
+async function combined(reports, rule) {
+  const facts = reports.flatMap((each) => each.facts);
+  const pending = reports.some((each) => each.pending);
+  const ruling = pending ? null : await rule(facts);
+  return {
+    transaction: reports[0].transaction,
+    // Only the broker of its coordinator knows about a doubt.
+    kind: (reports.find(({kind}) => kind === "in_doubt") ?? reports[0]).kind,
+    nodes: reports.map(({node}) => node).filter(Boolean).sort(),
+    ageInMillis: Math.max(...reports.map((each) => each.ageInMillis)),
+    firstMessage: earliest(reports.map((each) => each.firstMessage)),
+    participants: distinct(reports.flatMap((each) => each.participants)),
+    commands: ruling ? acceptedEnds(ruling, true).flatMap((end) => commandsFor(end, reports)) : [],
+    facts,
+    pending,
+    ruling,
+  };
 }
 
 /** What the checks have left out. A check that is off is no failure, so it counts only beside other results. */
@@ -80,50 +61,103 @@ function notExamined(report) {
   return off > 0 && report.count + failed.length > 0 ? [...failed, `The check is off on ${plural(off, "broker", "brokers")}.`] : failed;
 }
 
-function notes(report) {
-  const {count, transactions} = report;
-  const repeated = new Set(transactions.map((each) => each.transaction)).size < transactions.length;
-  return [
-    ...(repeated ? ["Several brokers list the same transaction; pulsar-admin ack-recovery find-hanging combines their facts."] : []),
-    ...(count > transactions.length ? ["Only the oldest are listed."] : []),
-    ...notExamined(report),
-  ].join(" ");
-}
+export class HangingTransactions {
+  #page;
+  #changed;
+  #timer = null;
+  #latest = 0;
+  #drawn = {};
+  /** The oldest first. */
+  list = [];
 
-/** @param access headers() returns the headers of a request */
-export async function watchHanging(access) {
-  let drawn = "";
-  for (;;) {
-    const {ok, status, body} = await request(access, "GET", reportUrl("hanging"));
-    if (ok) {
-      const ended = checkResult(body.count, notExamined(body));
-      byId("hanging").hidden = ended === "clear";
-      const where = !body.missing ? "this broker" : body.complete ? "all brokers" : "the brokers that answered";
-      byId("hanging-title").textContent = ended === "not examined" ? NOT_KNOWN
-        : `${plural(body.count, "hanging transaction", "hanging transactions")} on ${where}`;
-      byId("hanging-note").textContent = notes(body);
-      // A redraw would drop the selection of a command.
-      const text = JSON.stringify(body.transactions, (name, value) => name === "ageInMillis" ? 0 : value);
-      if (text !== drawn) {
-        drawn = text;
-        const items = [];
-        const numbered = body.transactions.map((each, index) => ({...each, index}));
-        for (const same of groups(numbered, ({facts, decision, pending}) => [facts, decision, pending])) {
-          items.push(await causeItem(access, same));
-        }
-        byId("hanging-list").replaceChildren(...items);
-      }
-      byId("hanging-list").querySelectorAll("span").forEach((age) => {
-        age.textContent = `, open for ${ageText(body.transactions[age.dataset.index])}`;
-      });
-    } else {
-      // A hidden section says that none hang.
-      if (IS_BROKER && isUncertain(status)) {
-        byId("hanging").hidden = false;
-      }
-      byId("hanging-title").textContent = byId("hanging-list").hasChildNodes() ? "Hanging transactions, not up to date" : NOT_KNOWN;
-      byId("hanging-note").textContent = body.error;
+  /**
+   * @param page {access, address, connection}
+   * @param changed called when transactions have come or gone
+   */
+  constructor(page, changed) {
+    this.#page = page;
+    this.#changed = changed;
+  }
+
+  find(id) {
+    return this.list.find(({transaction}) => transaction === id);
+  }
+
+  /** The ids for which one search of all logs is enough. */
+  get incident() {
+    return this.list.filter(({facts}) => GONE.some((fact) => facts.includes(fact)) && !facts.includes("scalable_open")).map(({transaction}) => transaction);
+  }
+
+  get #canEnd() {
+    return this.#page.access.commandsRefused === "" && !this.#page.connection.isStale;
+  }
+
+  /**
+   * Draws transactions with their buttons, here or in a dialog.
+   *
+   * @param topic one that they all have used, which their previews then load
+   */
+  drawIn(container, transactions, topic = "") {
+    const open = (transaction, step) => this.#page.address.open("transaction", {transaction, step, topic});
+    drawTransactions(container, transactions, this.#canEnd ? open : null);
+  }
+
+  /** Does nothing unless the list, the user's rights or the connection have changed. */
+  draw() {
+    if (this.#drawn.list !== this.list || this.#drawn.canEnd !== this.#canEnd) {
+      this.#drawn = {list: this.list, canEnd: this.#canEnd};
+      this.drawIn(byId("hanging-list"), this.list);
     }
-    await new Promise((resolve) => setTimeout(resolve, POLL_MILLIS));
+  }
+
+  /** Asks now, and then repeatedly. */
+  async poll() {
+    clearTimeout(this.#timer);
+    const mine = ++this.#latest;
+    const answer = await request(this.#page.access, "GET", `api/v1/hanging${scope.broker === null ? "" : "?scope=brokers"}`);
+    const list = answer.ok ? await this.#combine(answer.body.transactions) : this.list;
+    if (mine !== this.#latest) {
+      return;
+    }
+    this.#timer = setTimeout(() => this.poll(), POLL_MILLIS);
+    const hasChanged = list.length !== this.list.length || list.some(({transaction}) => !this.find(transaction));
+    this.list = list;
+    this.#drawReport(answer);
+    this.draw();
+    if (hasChanged) {
+      this.#changed();
+    }
+  }
+
+  #combine(reports) {
+    const rulings = new Map();
+    const rule = (facts) => {
+      const url = rulingUrl(facts);
+      if (!rulings.has(url)) {
+        rulings.set(url, request(this.#page.access, "GET", url).then(({ok, body}) => (ok ? body : null)));
+      }
+      return rulings.get(url);
+    };
+    return Promise.all(groups(reports, ({transaction}) => transaction).map((same) => combined(same, rule)));
+  }
+
+  #drawReport({ok, status, body}) {
+    const {list} = this;
+    if (!ok) {
+      // A hidden section says that none hang.
+      byId("hanging").hidden &&= !(IS_BROKER && isUncertain(status));
+      setText(byId("hanging-title"), list.length > 0 ? "Hanging transactions, not up to date" : NOT_KNOWN);
+      setText(byId("hanging-note"), body.error);
+      return;
+    }
+    const ended = checkResult(body.count, notExamined(body));
+    const isCut = body.count > body.transactions.length;
+    const where = !body.missing ? "this broker" : body.complete ? "all brokers" : "the brokers that answered";
+    byId("hanging").hidden = ended === "clear";
+    setText(byId("hanging-title"), ended === "not examined" ? NOT_KNOWN
+      : `${isCut ? "At least " : ""}${plural(list.length, "hanging transaction", "hanging transactions")} on ${where}`);
+    showText(byId("hanging-effect"), list.length > 0 ? effect(list.flatMap((each) => each.participants)) : "");
+    setChildren(byId("hanging-cautions"), cautionsOf(list), cautionItem);
+    setText(byId("hanging-note"), [...(isCut ? ["Only the oldest are listed."] : []), ...notExamined(body)].join(" "));
   }
 }

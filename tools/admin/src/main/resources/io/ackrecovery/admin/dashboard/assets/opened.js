@@ -23,14 +23,14 @@ export class OpenedRecovery {
   #loadAgain = false;
   /** The last known state, also after the recovery is gone. Only one from the server's details has a history. */
   recovery;
-  /** What waits for the user's confirmation: {name}, with a transaction, or with the lastCause and the preview of a skip. */
+  /** What waits for the user's confirmation: {name}, for a skip with the lastCause and the preview. */
   step = null;
-  /** The last command that the server has accepted: {name, transaction, loaded}. loaded: the details are newer than it. */
+  /** The last command that the server has accepted: {name, loaded}. loaded: the details are newer than it. */
   accepted = null;
   sending = false;
   error = "";
-  /** They stay until the dialog is closed, because they outlast the skip and the last transaction in doubt. */
-  cautions = new Set();
+  /** Those of an accepted skip that outlast it. */
+  cautions = [];
 
   /** @param changed called after each change of the state */
   constructor(id, access, changed) {
@@ -49,11 +49,9 @@ export class OpenedRecovery {
   }
 
   /** Whether the recovery's state permits the command. The server decides by the same rules. */
-  permits({name, transaction}) {
-    const {phase, canRetry, canSkip, closable, inDoubt = []} = this.recovery;
-    const isInDoubt = phase === "recovered" && inDoubt.includes(transaction);
-    return !this.isGone && Boolean({retry: canRetry, skip: canSkip,
-      close: closable && phase !== "closing", commit: isInDoubt, abort: isInDoubt}[name]);
+  permits({name}) {
+    const {phase, canRetry, canSkip, closable} = this.recovery;
+    return !this.isGone && Boolean({retry: canRetry, skip: canSkip, close: closable && phase !== "closing"}[name]);
   }
 
   /** @param listed the recovery in the list, which has a new object after each event and reload; undefined if it is not there */
@@ -70,7 +68,7 @@ export class OpenedRecovery {
     this.#load();
   }
 
-  /** @param step a close, commit or abort to confirm; null cancels any step */
+  /** @param step a retry or close to confirm; null cancels any step */
   ask(step) {
     this.step = step;
     this.accepted = null;
@@ -89,20 +87,20 @@ export class OpenedRecovery {
     }
   }
 
-  async send({name, transaction, preview}) {
+  async send({name, preview}) {
     this.sending = true;
     this.accepted = null;
     this.error = "";
     this.#changed();
-    const content = preview ? {preview: preview.preview} : transaction ? {transaction} : null;
+    const content = preview ? {preview: preview.preview} : null;
     const {ok, body} = await command(this.#access, recoveryUrl(this.#listed, `/${name}`), () => !this.isGone, content);
     this.sending = false;
     this.step = null;
-    this.accepted = ok ? {name, transaction, loaded: false} : null;
+    this.accepted = ok ? {name, loaded: false} : null;
     this.error = ok ? "" : body.error;
     if (ok && preview) {
       const lasting = preview.paragraphs.filter(({kind}) => kind === "lasting_caution").map(({text}) => text);
-      this.#addCautions(lasting.length === 0 && this.recovery.kind === "transaction_coordinator" ? [CAUTIONS_NOT_KNOWN] : lasting);
+      this.cautions = lasting.length === 0 && this.recovery.kind === "transaction_coordinator" ? [CAUTIONS_NOT_KNOWN] : lasting;
     }
     this.#changed();
     this.#load();
@@ -120,9 +118,6 @@ export class OpenedRecovery {
       const {accepted} = this;
       const listed = this.#listed;
       const {ok, status, body} = await request(this.#access, "GET", recoveryUrl(listed, ""));
-      if (ok) {
-        await this.#loadCautions(body);
-      }
       if (listed.key === this.#listed?.key) {
         this.#notFound = status === 404;
         this.#details = ok ? {...body, node: listed.node} : null;
@@ -135,18 +130,6 @@ export class OpenedRecovery {
       }
     }
     this.#loading = false;
-  }
-
-  /** They must be there before the buttons that end a transaction. */
-  async #loadCautions({kind, inDoubt}) {
-    if (kind === "transaction_coordinator" && inDoubt.some((each) => !this.recovery.inDoubt?.includes(each))) {
-      const {ok, body} = await request(this.#access, "GET", "api/v1/ruling?facts=in_doubt");
-      this.#addCautions(ok && body.advice ? body.advice.commit.cautions : [CAUTIONS_NOT_KNOWN]);
-    }
-  }
-
-  #addCautions(texts) {
-    texts.forEach((text) => this.cautions.add(text));
   }
 
   /** Takes the newest state, and withdraws a step that no longer fits it. A skip outlasts attempts that fail in the same way. */

@@ -48,11 +48,6 @@ export function recoveryUrl({id, node}, command) {
   return scope.name === "cluster" && node ? `api/v1/${path}?${new URLSearchParams({node})}` : `${base(node ?? scope.broker)}/${path}`;
 }
 
-/** For the hanging transactions, which only brokers gather. */
-export function reportUrl(path) {
-  return scope.broker !== null && scope.name !== "node" ? `api/v1/${path}?scope=brokers` : `${base(scope.broker)}/${path}`;
-}
-
 /** Adds a sentence for each node that is missing in this answer. */
 export function addMissing(answer, missing = new Map()) {
   for (const node of answer.unresponsive ?? Object.keys(answer.missing ?? {})) {

@@ -1,7 +1,7 @@
-// What a step that cannot be undone will do: the preview of a skip, and the question before a close, commit or abort.
+// What a step for a recovery will do: the preview of a skip, and the question before a retry or close.
 
 import {byId} from "./elements.js";
-import {element, paragraphs} from "./finding.js";
+import {element, IS_BROKER, paragraphs} from "./finding.js";
 import {gapText, item, number, plural} from "./format.js";
 
 const EFFECTS = {
@@ -47,9 +47,10 @@ export function drawQuestion(step, recovery) {
   byId("question-title").textContent = `${action}?`;
   byId("question-text").replaceChildren(...paragraphs(texts));
   byId("confirm").textContent = action;
+  byId("confirm").classList.toggle("danger", step.name !== "retry");
 }
 
-function question({name, transaction}, {kind}) {
+function question({name}, {kind}) {
   if (name === "close") {
     return {
       action: "Close and remove this recovery",
@@ -57,13 +58,9 @@ function question({name, transaction}, {kind}) {
         "You cannot bring it back from this page. A node replays the log again only after a restart."],
     };
   }
-  const isOfTopic = kind === "transaction_buffer";
-  const effect = name === "commit"
-    ? `Consumers receive its messages${isOfTopic ? " in this topic" : ""}. If the application has aborted it, they receive messages that they must not see.`
-      + (isOfTopic ? "" : " Its acknowledgements take effect, unless the search finds an abort, a late record or a terminated topic. They are then released, and their messages come again.")
-    : `Consumers never receive its messages${isOfTopic ? " in this topic" : ", and the messages that it acknowledged are delivered again"}. If the application has committed it, its messages are lost.`;
   return {
-    action: `${name === "commit" ? "Commit" : "Abort"} transaction ${transaction}`,
-    texts: [effect, "Check in the application first how it has ended. This cannot be undone."],
+    action: "Retry this recovery",
+    texts: ["A retry helps only after you have removed the cause. It gives up no data.",
+      ...(IS_BROKER && kind === "subscription" ? ["It reloads the topic, whose clients reconnect."] : [])],
   };
 }
