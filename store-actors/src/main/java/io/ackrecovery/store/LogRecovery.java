@@ -7,9 +7,10 @@ import io.ackrecovery.store.replay.LogReplay;
 import io.ackrecovery.store.replay.RecordHandler;
 import io.ackrecovery.store.replay.StoreSettings;
 import io.ackrecovery.supervisor.RecoveryFactory;
+import io.ackrecovery.supervisor.internal.OwnDeadlines;
 
 /** A request to replay one log. Each kind of log has its own records. */
-public interface LogRecovery {
+public interface LogRecovery extends OwnDeadlines {
 
     /** The name with which the log is opened. Two requests must not use the same log at the same time. */
     String logName();

@@ -1,8 +1,12 @@
 package io.ackrecovery.store;
 
 import com.typesafe.config.Config;
+import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.PendingAckLogs;
 import io.ackrecovery.supervisor.Recoveries;
+import io.ackrecovery.supervisor.RecoveryCommand;
+import io.ackrecovery.supervisor.RecoveryFactory;
+import io.ackrecovery.supervisor.RecoveryReport;
 import io.ackrecovery.supervisor.RecoverySupervisor;
 import io.ackrecovery.supervisor.RecoverySupervisor.AllClosed;
 import io.ackrecovery.supervisor.RecoverySupervisor.Command;
@@ -19,6 +23,7 @@ import io.ackrecovery.supervisor.status.Outcome;
 import io.ackrecovery.supervisor.status.RecoveryLogger;
 import io.ackrecovery.supervisor.status.RecoveryObserver;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +33,9 @@ import java.util.random.RandomGenerator;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +73,14 @@ public final class RecoveryService {
         return new Builder(config, logs);
     }
 
+    /** Like {@link #of(Config, PendingAckLogs)}, for a program that only calls {@link #supervise}. */
+    public static Builder of(Config config) {
+        return of(
+                config,
+                (name, abandoned) -> CompletableFuture.failedFuture(
+                        new LogRefused("this service has no logs; pass them to RecoveryService.of", null)));
+    }
+
     /**
      * Recovers a log and skips lost data if {@code ack-recovery.skip-lost-data} is set; see {@link #recover(String,
      * LogRecovery, boolean)}.
@@ -95,6 +110,17 @@ public final class RecoveryService {
     /** Recovers a log as {@link #recover(String, LogRecovery, boolean)} does. The rule {@code stopOrSkip()} skips. */
     public CompletionStage<Outcome> recoverAllowingSkips(String id, LogRecovery recovery) {
         return recover(id, recovery, true);
+    }
+
+    /**
+     * Runs a recovery with an actor of your own, under the same policy, permits and cluster as the logs. The rule {@code
+     * stopOrSkip()} skips if {@code ack-recovery.skip-lost-data} is set.
+     *
+     * @param request passed to the factory
+     */
+    public <R> CompletionStage<Outcome> supervise(String id, RecoveryFactory<R> factory, R request) {
+        OwnActor<R> own = new OwnActor<>(Objects.requireNonNull(factory, "factory"), request);
+        return outcomes.ask(id, replyTo -> new Recover<>(id, own, settings.skipLostData(), replyTo));
     }
 
     /**
@@ -155,6 +181,12 @@ public final class RecoveryService {
                     .toCompletableFuture();
         } catch (IllegalStateException schedulerHasEnded) {
             return CompletableFuture.failedFuture(schedulerHasEnded);
+        }
+    }
+
+    private record OwnActor<R>(RecoveryFactory<R> factory, R request) {
+        Behavior<RecoveryCommand> create(String id, ActorRef<RecoveryReport> supervisor) {
+            return factory.create(id, request, supervisor);
         }
     }
 
@@ -260,6 +292,13 @@ public final class RecoveryService {
             return new RecoveryService(system, settings, Optional.of(node));
         }
 
+        private RecoveryFactory<Object> factory() {
+            RecoveryFactory<LogRecovery> replays = LogRecovery.factory(logs, settings.store());
+            return (id, request, supervisor) -> request instanceof OwnActor<?> own
+                    ? own.create(id, supervisor)
+                    : replays.create(id, (LogRecovery) request, supervisor);
+        }
+
         private ActorSystem<Command> startSystem(RecoveryObserver observers, PermitShare retriesWithoutLease) {
             RecoveryObserver all = logging
                     ? RecoveryObserver.all(
@@ -268,7 +307,7 @@ public final class RecoveryService {
                     : observers;
             return ActorSystem.create(
                     RecoverySupervisor.create(
-                            LogRecovery.factory(logs, settings.store()),
+                            factory(),
                             policy,
                             settings.supervisor(),
                             all,

@@ -8,13 +8,15 @@ import java.time.Duration;
 final class AttemptGate {
     private final String id;
     private final SupervisorSetup<?> setup;
+    private final AttemptDeadline deadline;
     private RecoveryPhase phase;
     private long failedAt;
     private long retryAt;
 
-    AttemptGate(String id, SupervisorSetup<?> setup) {
+    AttemptGate(String id, SupervisorSetup<?> setup, AttemptDeadline deadline) {
         this.id = id;
         this.setup = setup;
+        this.deadline = deadline;
     }
 
     RecoveryPhase phase() {
@@ -53,6 +55,9 @@ final class AttemptGate {
         if (phase != next) {
             RecoveryPhase last = phase;
             phase = next;
+            if (!isAttempting()) {
+                deadline.cancel();
+            }
             setup.observer().phaseChanged(id, last, next);
         }
     }

@@ -2,6 +2,7 @@ package io.ackrecovery.supervisor;
 
 import io.ackrecovery.supervisor.internal.ProgramFailure;
 import io.ackrecovery.supervisor.internal.TargetFailure;
+import io.ackrecovery.supervisor.policy.AttemptTimedOut;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.policy.FailurePolicy;
 import io.ackrecovery.supervisor.policy.Rule;
@@ -117,6 +118,11 @@ record Failure(
                 Optional.empty(),
                 obstacle,
                 Set.of(Trait.UNLISTED_CRASH));
+    }
+
+    static Failure timedOut(AttemptTimedOut cause, boolean progressed, Optional<String> obstacle) {
+        Set<Trait> traits = progressed ? Set.of(Trait.PROGRESSED) : Set.of();
+        return new Failure(cause, Optional.of(cause), obstacle, Optional.empty(), traits, Set.of());
     }
 
     private static Failure crash(

@@ -21,6 +21,8 @@ public sealed interface RecoveryCommand {
     /**
      * End this attempt; its permit is revoked. Start no more reads, and report {@link RecoveryReport.Failed} with an {@link
      * AttemptGivenUp} once the target has responded. Ignore this command if the attempt has ended.
+     *
+     * <p>Also sent after {@code attempt-timeout}. An actor that then stays silent for {@code close-timeout} is stopped.
      */
     record GiveUp(int attempt) implements RecoveryCommand {}
 

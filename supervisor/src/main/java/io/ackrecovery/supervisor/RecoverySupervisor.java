@@ -305,6 +305,8 @@ public final class RecoverySupervisor {
 
     record WakeUpDue(WakeUps.Evidence evidence) implements Command {}
 
+    record AttemptOverdue(String id) implements Command {}
+
     record CloseOverdue(String id) implements Command {}
 
     record HousekeepingDue() implements Command {}

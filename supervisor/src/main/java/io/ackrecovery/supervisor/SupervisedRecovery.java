@@ -2,6 +2,7 @@ package io.ackrecovery.supervisor;
 
 import io.ackrecovery.supervisor.RecoverySupervisor.Recover;
 import io.ackrecovery.supervisor.RecoverySupervisor.Resume;
+import io.ackrecovery.supervisor.internal.OwnDeadlines;
 import io.ackrecovery.supervisor.policy.AttemptGivenUp;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.policy.Verdict;
@@ -25,6 +26,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
     private final SupervisorSetup<R> setup;
     private final String id;
+    private final AttemptDeadline deadline;
     private final AttemptGate gate;
     private final Attempts attempts;
     private final Verdicts verdicts;
@@ -43,7 +45,8 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
     SupervisedRecovery(SupervisorSetup<R> setup, Recover<R> recover) {
         this.setup = setup;
         this.id = recover.id();
-        this.gate = new AttemptGate(id, setup);
+        this.deadline = new AttemptDeadline(id, !(recover.request() instanceof OwnDeadlines), setup);
+        this.gate = new AttemptGate(id, setup, deadline);
         this.attempts = new Attempts(id, recover.urgent(), setup, gate, failures);
         this.verdicts = new Verdicts(id, recover.skipAllowed(), setup, failures, attempts);
         this.request = recover.request();
@@ -74,7 +77,12 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
                 skips.onOrdered(failures.lastCause());
             }
             child.tell(attempts.begin());
+            deadline.start();
         }
+    }
+
+    void attemptOverdue() {
+        deadline.onOverdue(child, attempts.number());
     }
 
     /** Ends the attempt although it has not failed. */
@@ -103,6 +111,9 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
             return;
         }
         if (report instanceof RecoveryReport.PhaseEntered entered) {
+            if (gate.isIn(RecoveryPhase.OPENING) && entered.phase() == RecoveryPhase.RECOVERING) {
+                deadline.extend();
+            }
             gate.enter(entered.phase());
             if (entered.phase() == RecoveryPhase.RECOVERING) {
                 timeLeft.begin(replayed.progress().applied(), setup.ticker().nanos());
@@ -115,10 +126,11 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
         } else if (report instanceof RecoveryReport.Parked parked) {
             onParked(parked);
         } else if (report instanceof RecoveryReport.Skipped skipped) {
+            deadline.extend();
             skips.onReported();
             replayed = replayed.with(skipped.gap());
             setup.observer().skipped(id, skipped.gap());
-        } else if (report instanceof RecoveryReport.Failed failed) {
+        } else if (report instanceof RecoveryReport.Failed failed && !deadline.isStoppingActor()) {
             onReportedFailure(failed);
         } else if (report instanceof RecoveryReport.Recovered recovered) {
             List<Gap> gaps = skips.merge(skips.onAttemptEnded(replayed).gaps(), recovered.gaps());
@@ -131,7 +143,10 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
         boolean progressed = failed.progressed() || replayed.gaps().size() > gapsBefore;
         replayed = skips.onAttemptEnded(replayed);
         if (failed.cause() instanceof AttemptGivenUp) {
-            attempts.onGivenUp(failed.cause());
+            deadline.timedOut()
+                    .ifPresentOrElse(
+                            cause -> onFailed(Failure.timedOut(cause, progressed, Optional.empty())),
+                            () -> attempts.onGivenUp(failed.cause()));
         } else if (AttemptGivenUp.isCauseOf(failed.cause())) {
             attempts.onDeferred(failed.cause());
         } else {
@@ -142,13 +157,18 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
     /** The child ended without a close; {@code thrown} is its exception, or null. */
     void childEnded(Throwable thrown) {
         child = null;
-        if (gate.isIn(RecoveryPhase.STOPPED)) {
+        if (gate.isIn(RecoveryPhase.STOPPED) || (gate.isIn(RecoveryPhase.RECOVERED) && thrown == null)) {
             return;
         }
         Optional<String> obstacle = replayed.isTargetUntouched()
                 ? Optional.empty()
                 : Optional.of("the recovery's actor ended after the target had received entries");
-        onFailed(thrown == null ? Failure.actorStopped(obstacle) : Failure.thrown(thrown, obstacle, setup.policy()));
+        onFailed(
+                thrown == null
+                        ? deadline.timedOut()
+                                .map(cause -> Failure.timedOut(cause, false, obstacle))
+                                .orElseGet(() -> Failure.actorStopped(obstacle))
+                        : Failure.thrown(thrown, obstacle, setup.policy()));
     }
 
     private void onFailed(Failure failure) {
@@ -185,6 +205,7 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
             onRecovered(replayed, Optional.empty());
         } else {
             child.tell(new RecoveryCommand.AcceptPartial());
+            deadline.start();
         }
     }
 
@@ -296,15 +317,21 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
     }
 
     private void onWaiting(RecoveryReport.Waiting report) {
-        waitingFor = report.storage();
         setup.permits().waited(id, report.queued());
-        setup.observer().waiting(id, report.storage(), report.queued());
+        waitFor(report.storage(), report.queued());
     }
 
     private void onParked(RecoveryReport.Parked report) {
-        waitingFor = report.storage();
         setup.permits().park(id);
-        setup.observer().waiting(id, report.storage(), report.queued());
+        waitFor(report.storage(), report.queued());
+    }
+
+    private void waitFor(String storage, boolean queued) {
+        waitingFor = storage;
+        if (queued) {
+            deadline.extend();
+        }
+        setup.observer().waiting(id, storage, queued);
     }
 
     private void onProgressed(Progress now) {
@@ -312,8 +339,12 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
         setup.permits().progressed(id);
         if (replayed.isBehind(now)) {
             setup.wakeUps().progressed(id);
-            setup.outage().succeeded(id, attempts.isRetry());
             attempts.onAnswered();
+            deadline.extend();
+        }
+        // A target that keeps failing is handed a batch in each attempt.
+        if (now.applied() > replayed.progress().applied()) {
+            setup.outage().succeeded(id, attempts.isRetry());
         }
         advance(now);
     }

@@ -3,6 +3,7 @@ package io.ackrecovery.supervisor;
 import io.ackrecovery.supervisor.RecoverySupervisor.Accepted;
 import io.ackrecovery.supervisor.RecoverySupervisor.AllClosed;
 import io.ackrecovery.supervisor.RecoverySupervisor.AllowSkips;
+import io.ackrecovery.supervisor.RecoverySupervisor.AttemptOverdue;
 import io.ackrecovery.supervisor.RecoverySupervisor.BackoffPassed;
 import io.ackrecovery.supervisor.RecoverySupervisor.Close;
 import io.ackrecovery.supervisor.RecoverySupervisor.CloseAll;
@@ -80,6 +81,7 @@ final class SupervisorBehavior<R> extends AbstractBehavior<Command> {
                 .onMessage(ProbesDue.class, this::onProbesDue)
                 .onMessage(StorageReturned.class, this::onStorageReturned)
                 .onMessage(WakeUpDue.class, this::onWakeUpDue)
+                .onMessage(AttemptOverdue.class, due -> toSupervised(due.id(), SupervisedRecovery::attemptOverdue))
                 .onMessage(CloseOverdue.class, this::onCloseOverdue)
                 .onMessage(HousekeepingDue.class, this::onHousekeepingDue)
                 .onSignal(Terminated.class, this::onTerminated)

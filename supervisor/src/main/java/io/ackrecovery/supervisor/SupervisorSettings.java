@@ -25,7 +25,8 @@ public record SupervisorSettings(
         @Bounds(min = "1", max = "100000") int statusPageSize,
         @Bounds(min = "1", max = "10000") int warningsPerSecond,
         OutageSettings outage,
-        boolean paceRetries) {
+        boolean paceRetries,
+        @Bounds(min = "100ms", max = "7d") Duration attemptTimeout) {
 
     public SupervisorSettings {
         SettingsBinder.check(
@@ -41,7 +42,8 @@ public record SupervisorSettings(
                 statusPageSize,
                 warningsPerSecond,
                 outage,
-                paceRetries);
+                paceRetries,
+                attemptTimeout);
     }
 
     /**

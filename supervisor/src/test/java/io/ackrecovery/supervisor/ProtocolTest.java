@@ -113,6 +113,7 @@ class ProtocolTest {
                 new RecoverySupervisor.Reported(new RecoveryReport.Failed("x", 1, null, false, false)),
                 new RecoverySupervisor.BackoffPassed("x", 1),
                 new RecoverySupervisor.ProbesDue(),
+                new RecoverySupervisor.AttemptOverdue("x"),
                 new RecoverySupervisor.CloseOverdue("x"),
                 new RecoverySupervisor.HousekeepingDue(),
                 new RecoverySupervisor.CloseAll(replies.getRef().narrow()));

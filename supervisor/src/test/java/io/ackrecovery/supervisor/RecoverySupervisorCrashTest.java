@@ -105,6 +105,19 @@ class RecoverySupervisorCrashTest {
     }
 
     @Test
+    void anActorMayStopAfterItsRecovery() {
+        supervisor.recover("a");
+        supervisor.recovered("a", 1);
+        supervisor.childEnds("a");
+        supervisor.advance(Duration.ofMinutes(5));
+
+        assertThat(supervisor.status("a").phase()).isEqualTo(RecoveryPhase.RECOVERED);
+        assertThat(supervisor.status("a").lastCause()).isNull();
+        assertThat(supervisor.observed.of("ended a")).hasSize(1);
+        assertThat(supervisor.close("a").hasMessages()).isTrue();
+    }
+
+    @Test
     void crashAfterRecoveryShowsInTheStatusWithoutASecondOutcome() {
         TestInbox<Outcome> answer = supervisor.recover("a");
         supervisor.recovered("a", 1);

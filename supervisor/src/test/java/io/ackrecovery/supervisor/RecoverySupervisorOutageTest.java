@@ -6,6 +6,7 @@ import io.ackrecovery.supervisor.TestFailures.Unavailable;
 import io.ackrecovery.supervisor.TestFailures.Unlisted;
 import io.ackrecovery.supervisor.permit.PermitShare;
 import io.ackrecovery.supervisor.status.OutageState;
+import io.ackrecovery.supervisor.status.Progress;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.time.Duration;
 import java.util.stream.IntStream;
@@ -39,6 +40,17 @@ class RecoverySupervisorOutageTest {
         assertThat(wide.status("", 1).retryPermitsInUse()).as("probes").isEqualTo(12);
         wide.advance(Duration.ofMillis(1));
         assertThat(wide.status("", 1).retryPermitsInUse()).isEqualTo(logs);
+    }
+
+    @Test
+    void aRetryWhoseTargetAppliesNothingIsNoSuccess() {
+        failAll();
+        supervisor.advance(Duration.ofSeconds(1));
+        supervisor.report(new RecoveryReport.Progressed("r0", 2, new Progress(5, 0, 100)));
+        assertThat(supervisor.status("", 1).outage()).isEqualTo(OutageState.OPEN);
+
+        supervisor.progress("r0", 2, 5);
+        assertThat(supervisor.status("", 1).outage()).isEqualTo(OutageState.HALF_OPEN);
     }
 
     @Test

@@ -31,7 +31,8 @@ class SupervisorSettingsTest {
                         1000,
                         10,
                         new OutageSettings(Duration.ofSeconds(10), 5, 0.5, Duration.ofSeconds(5)),
-                        false));
+                        false,
+                        Duration.ofMinutes(5)));
     }
 
     @Test

@@ -1,8 +1,10 @@
 package io.ackrecovery.example;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
+import io.ackrecovery.simulation.Scenario;
 import io.ackrecovery.supervisor.RecoveryCommand;
 import io.ackrecovery.supervisor.RecoveryFactory;
 import io.ackrecovery.supervisor.RecoveryReport;
@@ -10,6 +12,7 @@ import io.ackrecovery.supervisor.RecoverySupervisor;
 import io.ackrecovery.supervisor.RecoverySupervisor.Recover;
 import io.ackrecovery.supervisor.policy.FailurePolicy;
 import io.ackrecovery.supervisor.policy.Rule;
+import io.ackrecovery.supervisor.policy.Ticker;
 import io.ackrecovery.supervisor.status.Outcome;
 import io.ackrecovery.supervisor.status.Progress;
 import java.io.EOFException;
@@ -18,9 +21,12 @@ import java.net.ConnectException;
 import java.nio.file.AccessDeniedException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -29,7 +35,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Supervises an actor that replays no log: it loads three pages into a cache. Each test shows one verdict. */
+/** Supervises an actor that replays no log: it loads three pages into a cache. The first tests show one verdict each. */
 class OwnActorTest {
 
     private static final int PAGES = 3;
@@ -39,6 +45,8 @@ class OwnActorTest {
             .on(EOFException.class, Rule.complete(), "a part of the cache is enough")
             .on(AccessDeniedException.class, Rule.stop(), "an operator must grant access")
             .build();
+    private static final RecoveryFactory<Server> FACTORY =
+            (id, server, reports) -> new Loader(id, server, reports).behavior();
 
     private final ActorTestKit kit = ActorTestKit.create();
     private final TestProbe<Outcome> outcomes = kit.createTestProbe();
@@ -80,10 +88,25 @@ class OwnActorTest {
         assertEquals(List.of(0, 1, 2), cache);
     }
 
+    @Test
+    void waitsOutAnOutageInVirtualTime() {
+        Function<Ticker, Server> downFor15Minutes = clock -> page -> {
+            if (page == 1 && clock.nanos() < TimeUnit.MINUTES.toNanos(15)) {
+                throw new ConnectException();
+            }
+            cache.add(page);
+        };
+        Map<String, Outcome> results = Scenario.ofSeed(42)
+                .failurePolicy(POLICY)
+                .runActors(FACTORY, clock -> Map.of("cache", downFor15Minutes.apply(clock)));
+
+        assertInstanceOf(Outcome.Complete.class, results.get("cache"));
+        assertEquals(List.of(0, 1, 2), cache);
+    }
+
     private ActorRef<RecoverySupervisor.Command> recover(IOException... failures) {
         failuresOfSecondPage.addAll(List.of(failures));
-        RecoveryFactory<Server> factory = (id, server, reports) -> new Loader(id, server, reports).behavior();
-        ActorRef<RecoverySupervisor.Command> supervisor = kit.spawn(RecoverySupervisor.create(factory, POLICY));
+        ActorRef<RecoverySupervisor.Command> supervisor = kit.spawn(RecoverySupervisor.create(FACTORY, POLICY));
         Server server = page -> {
             if (page == 1 && !failuresOfSecondPage.isEmpty()) {
                 throw failuresOfSecondPage.remove();

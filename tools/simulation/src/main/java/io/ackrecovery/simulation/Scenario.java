@@ -3,16 +3,22 @@ package io.ackrecovery.simulation;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ackrecovery.simulation.time.NoManifestLoader;
+import io.ackrecovery.simulation.world.ActorWorld;
 import io.ackrecovery.simulation.world.World;
 import io.ackrecovery.store.replay.RecordHandler;
+import io.ackrecovery.supervisor.RecoveryFactory;
 import io.ackrecovery.supervisor.policy.FailurePolicy;
+import io.ackrecovery.supervisor.policy.Ticker;
 import io.ackrecovery.supervisor.settings.SettingsBinder;
+import io.ackrecovery.supervisor.status.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 
 /**
@@ -412,6 +418,25 @@ public record Scenario(
     /** Like {@link #run}, with a hash of all events in the result. Equal scenarios have equal hashes in every process. */
     public SimulationResult runHashing() {
         return run(true, true);
+    }
+
+    /**
+     * Runs actors of your own instead of logs, on the calling thread. The seed, failure policy, settings, nodes, skips and time limit
+     * apply. No invariant is checked. The actors must use only Pekko's timers and the given clock, and no other thread.
+     *
+     * @param requests takes the virtual clock, which starts at 0, and returns the request for each id
+     * @return the outcome of each id, unless {@link #until} has cut it short
+     * @throws AssertionError if an actor throws one, or has no outcome at the default time limit
+     * @throws IllegalArgumentException if the scenario has disasters, a workload or another {@link Policy}, which all need logs
+     */
+    public <R> Map<String, Outcome> runActors(RecoveryFactory<R> factory, Function<Ticker, Map<String, R>> requests) {
+        if (!disasters.isEmpty() || workload.isPresent() || policy != Policy.SUPERVISED) {
+            throw new IllegalArgumentException(
+                    "with, replaying and under apply only to logs; let your actors fail by the clock instead");
+        }
+        try (ActorWorld world = new ActorWorld(this)) {
+            return world.run(factory, requests);
+        }
     }
 
     private SimulationResult run(boolean hashing, boolean stopping) {

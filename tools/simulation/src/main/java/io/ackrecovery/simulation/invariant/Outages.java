@@ -98,9 +98,7 @@ final class Outages implements Trace.Watcher {
     }
 
     private static boolean isProgress(Event event) {
-        return event instanceof Event.Applying
-                || event instanceof Event.Applied applied && applied.failure() == null
-                || event instanceof Event.Ended;
+        return event instanceof Event.Applied applied && applied.failure() == null || event instanceof Event.Ended;
     }
 
     private void onPhase(Event.PhaseEntered entered, State state) {

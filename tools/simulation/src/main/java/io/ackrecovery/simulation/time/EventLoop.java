@@ -1,6 +1,7 @@
 package io.ackrecovery.simulation.time;
 
 import com.typesafe.config.Config;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 
 /**
  * The clock and executor of a simulated world: a queue of ready tasks, from which the seed selects the next one, and timers in
@@ -29,6 +31,9 @@ public final class EventLoop implements Executor, AutoCloseable {
     private static final int WAIT_MILLIS = 100;
 
     private static final int WAITS = 600;
+
+    /** Maximum number of tasks without an advance of time; far more than the logs of a scenario need. */
+    private static final long MOST_STEPS_AT_ONCE = 5_000_000;
 
     private final String name = "loop-" + NAMES.incrementAndGet();
     private final long seed;
@@ -85,6 +90,37 @@ public final class EventLoop implements Executor, AutoCloseable {
 
     synchronized boolean cancel(Timer timer) {
         return timers.remove(timer);
+    }
+
+    /**
+     * Runs until the condition holds or the time limit is reached. Returns whether the condition holds.
+     *
+     * @param over asked whenever no task is ready
+     * @param mayGoOn asked around each task; false ends the run, which then returns false
+     */
+    public boolean run(Duration limit, BooleanSupplier over, BooleanSupplier mayGoOn) {
+        while (runAllReady(mayGoOn)) {
+            if (over.getAsBoolean()) {
+                return true;
+            }
+            if (!advance(limit.toNanos())) {
+                return runAllReady(mayGoOn) && over.getAsBoolean();
+            }
+        }
+        return false;
+    }
+
+    private boolean runAllReady(BooleanSupplier mayGoOn) {
+        long first = steps;
+        while (mayGoOn.getAsBoolean()) {
+            if (!runOne()) {
+                return true;
+            }
+            if (steps - first > MOST_STEPS_AT_ONCE) {
+                throw new IllegalStateException("endless loop: tasks keep running without an advance of time");
+            }
+        }
+        return false;
     }
 
     /** Runs one ready task; false if there was none. */

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Keeps the latest outcome and the first failed assertion of each log, and counts the decisions of each row of the policy. */
@@ -36,10 +37,15 @@ final class OutcomeCollector implements Trace.Watcher {
     }
 
     void onHandlerFailed(int log, Throwable failure) {
-        Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        assertionIn(failure).ifPresent(error -> failedAssertions.putIfAbsent(log, error));
+    }
+
+    static Optional<AssertionError> assertionIn(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                 .limit(MOST_CAUSES)
                 .filter(AssertionError.class::isInstance)
-                .forEach(error -> failedAssertions.putIfAbsent(log, (AssertionError) error));
+                .map(AssertionError.class::cast)
+                .findFirst();
     }
 
     Map<Integer, AssertionError> failedAssertions() {

@@ -28,9 +28,6 @@ import org.jspecify.annotations.Nullable;
 /** A running scenario: nodes, logs, bookies and time. Everything runs on the thread that calls {@link #run()}. */
 public final class World implements AutoCloseable {
 
-    /** Maximum number of tasks without an advance of time; far more than the logs of a scenario need. */
-    private static final long MOST_STEPS_AT_ONCE = 5_000_000;
-
     private static final Duration HEALED_TIME = Duration.ofHours(1);
     /** Longer than the latest answer to any call. */
     private static final Duration LATE_ANSWERS = Duration.ofMinutes(10);
@@ -135,26 +132,12 @@ public final class World implements AutoCloseable {
 
     /** Runs until the condition holds, the time limit is reached or an invariant is violated. Returns whether the condition holds. */
     public boolean run(Duration limit, BooleanSupplier over) {
-        while (runAllReady()) {
-            if (over.getAsBoolean()) {
-                return true;
-            }
-            if (!loop.advance(limit.toNanos())) {
-                return runAllReady() && over.getAsBoolean();
-            }
-        }
-        return false;
+        return loop.run(limit, over, this::mayGoOn);
     }
 
-    private boolean runAllReady() {
-        long first = loop.steps();
-        while (!isBroken() && loop.runOne()) {
-            if (aborted != null) {
-                throw aborted;
-            }
-            if (loop.steps() - first > MOST_STEPS_AT_ONCE) {
-                throw new IllegalStateException("endless loop: tasks keep running without an advance of time");
-            }
+    private boolean mayGoOn() {
+        if (aborted != null) {
+            throw aborted;
         }
         return !isBroken();
     }
