@@ -506,6 +506,42 @@ class NodeDashboardIT {
         screenshots("history");
     }
 
+    /** The records are made up, because a node stores none. */
+    @Test
+    void theHistoryShowsAllOfAStoredRecordAsText() throws Exception {
+        open("");
+        page.intercept("/history", """
+                () => {
+                  const none = {gaps: [], transactions: [], parts: [], omitted: 0}, topic = "persistent://a/b/orders";
+                  const record = {at: "2027-01-08T09:20:00.500Z", node: "one:8080", by: "<i>admin</i>"};
+                  const origin = {topic, position: "7:3", producer: "<b>shop</b>", sentAt: "2027-01-08T09:13:02Z"};
+                  const transactions = ["(0,4)", "(0,5)"].map((transaction) => ({transaction, effect: "in_doubt"}));
+                  return Response.json({problems: ["One record is unreadable."], events: [
+                    {...record, event: "commit", transaction: "(0,5)", detail: "(0,5)",
+                      account: {...none, origin, parts: [{topic}, {topic, subscription: "<u>sub</u>"}], note: "A note."}},
+                    {...record, event: "skip", id: "a/b/persistent/orders__transaction_buffer", topic, detail: "skipping",
+                      account: {...none, gaps: [{where: "ledger 8", from: "2027-01-08T09:00:00Z"}], transactions, omitted: 3}},
+                    {...record, event: "repair", detail: "bookies x:3181", account: {...none, parts: [{topic, detail: "entries 2"}]}}]});
+                }""");
+        page.click("#history");
+
+        page.await("#history-message", "One record is unreadable.");
+        assertThat(browser.text("#history-events").lines())
+                .containsExactly(
+                        "2027-01-08T09:20:00Z on one:8080: transaction (0,5) committed by <i>admin</i>",
+                        "First message: 7:3 in a/b/orders, sent by producer <b>shop</b> at 2027-01-08T09:13:02Z",
+                        "Topic a/b/orders",
+                        "Subscription <u>sub</u> on a/b/orders",
+                        "A note.",
+                        "2027-01-08T09:20:00Z a/b/orders, transaction buffer on one:8080: lost data skipped by <i>admin</i>",
+                        "Gap in ledger 8: an unknown number of entries, sent between 2027-01-08T09:00:00Z and an unknown time",
+                        "Transactions, in doubt: (0,4) (0,5)",
+                        "And 3 more, which the record does not list",
+                        "2027-01-08T09:20:00Z on one:8080: repair after lost disks by <i>admin</i>, bookies x:3181",
+                        "Topic a/b/orders: entries 2");
+        screenshots("stored-history");
+    }
+
     @Test
     void forgettingTheTokenClearsWhatItHasShown() {
         open("");
