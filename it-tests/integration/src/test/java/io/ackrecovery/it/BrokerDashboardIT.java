@@ -91,7 +91,7 @@ class BrokerDashboardIT {
         browser.press(Dashboard.ESCAPE);
         page.click("#history");
         page.await(
-                "#history-events", "transaction coordinator 0 on", "lost data skipped by", "Gap in ledger ", ", sent ");
+                "#history-events", "transaction coordinator 0 on", "lost data skipped by", "Gap in entry ", ", sent ");
         assertThat(browser.text("#history-dialog")).doesNotContain("transaction_coordinator_assign", "earlier release");
         screenshots("history");
 
