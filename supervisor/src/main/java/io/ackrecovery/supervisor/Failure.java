@@ -54,7 +54,7 @@ record Failure(
         }
         if (report.cause() instanceof ProgramFailure function) {
             return new Failure(
-                    function.under(policy),
+                    policy.listedClassOf(function.thrown()).isPresent() ? function.thrown() : function.classified(),
                     Optional.of(function.thrown()),
                     Optional.empty(),
                     Optional.empty(),

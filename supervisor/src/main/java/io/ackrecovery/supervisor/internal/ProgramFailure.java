@@ -1,7 +1,5 @@
 package io.ackrecovery.supervisor.internal;
 
-import io.ackrecovery.supervisor.policy.FailurePolicy;
-
 /**
  * Reports that a function of the program has thrown while the log called it. The policy's row for that exception applies
  * first. The supervisor shows this wrapper to no observer.
@@ -23,8 +21,7 @@ public final class ProgramFailure extends Exception {
         return thrown;
     }
 
-    /** Returns the exception whose class selects the rule. */
-    public Throwable under(FailurePolicy policy) {
-        return policy.listedClassOf(thrown).isPresent() ? thrown : classified;
+    public Throwable classified() {
+        return classified;
     }
 }

@@ -217,7 +217,7 @@ function drawCommands(opened, offers, isCurrent, readsOnly) {
 
 /** Why a recovery that waits for a command does not take the usual ones; empty if it does. */
 function obstacle({skippable, canRetry, canSkip}) {
-  return canRetry === false ? "It cannot be retried or skipped, because the state of its target is unknown. Close it and start it again."
+  return canRetry === false ? "It cannot be retried or skipped, because the state of its target is unknown. Close it, and start it again with a new target."
     : skippable && canSkip === false ? "This loss cannot be skipped, because ack-recovery.supervisor.max-gaps is reached." : "";
 }
 
