@@ -150,6 +150,10 @@ public final class BatchReads implements AutoCloseable {
         return budget;
     }
 
+    boolean readsInAdvance() {
+        return settings.pipelineBytes() > 0;
+    }
+
     /** How long a read waits for one copy at least, before it is repeated on another. */
     Duration hedgeAfter() {
         return failover.map(Failover::slowAfter).orElse(DEFAULT_HEDGE_AFTER);
@@ -240,7 +244,7 @@ public final class BatchReads implements AutoCloseable {
     }
 
     /** Ledger ids are unique only within one BookKeeper cluster. */
-    private static boolean isSameLedger(LedgerMetadata one, LedgerMetadata other) {
+    static boolean isSameLedger(LedgerMetadata one, LedgerMetadata other) {
         return one.getAllEnsembles().equals(other.getAllEnsembles())
                 && one.getCtime() == other.getCtime()
                 && one.getLength() == other.getLength();

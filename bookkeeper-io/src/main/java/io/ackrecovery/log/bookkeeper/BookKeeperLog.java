@@ -130,6 +130,11 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
     /** How many entries a read has found in a ledger that has an offloaded copy. Called before that read completes. */
     void onStoredCount(long ledger, long storedEntries) {}
 
+    /** What was read while the log was being opened. The log closes it. */
+    EarlyReads early() {
+        return EarlyReads.none();
+    }
+
     /** Parts to close after the ledgers. */
     List<Supplier<CompletableFuture<Void>>> partsToClose() {
         return List.of();
@@ -349,7 +354,7 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
                     if (ledger.offloaded().isPresent() && open.metadata() != null) {
                         onStoredCount(ledger.id(), open.metadata().getLastEntryId() + 1);
                     }
-                    return readEntries(open, start, rest, reading);
+                    return readOpen(open, start, rest, reading);
                 })
                 .whenComplete((batch, failure) -> {
                     // A later read may be using the reader.
@@ -411,11 +416,31 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
     final void releaseUnread() {
         replaceOffloaded(null);
         slot.dropPrepared();
+        early().close();
+    }
+
+    private CompletableFuture<LogBatch> readOpen(LedgerReader reader, LogPosition start, LogGap rest, Reading reading) {
+        reading.state().turnTo(reader.ifFailed(rest), opener.batches().failoverTime(reader.metadata()));
+        long available = Math.min(rest.entries(), omitted.get().nextGone(start) - start.entryId());
+        return early().entries(
+                        reader.metadata(),
+                        start,
+                        (int) Math.min(available, reading.entries()),
+                        reading.bytes(),
+                        reading.state())
+                .thenCompose(entries -> {
+                    if (failIfClosed(entries).isEmpty()) {
+                        return readEntries(reader, start, rest, reading);
+                    }
+                    if (entries.size() == rest.entries()) {
+                        openInAdvance(rest.resumeAt());
+                    }
+                    return CompletableFuture.completedFuture(batchOf(start, entries));
+                });
     }
 
     private CompletableFuture<LogBatch> readEntries(
             LedgerReader reader, LogPosition start, LogGap rest, Reading reading) {
-        reading.state().turnTo(reader.ifFailed(rest), opener.batches().failoverTime(reader.metadata()));
         long nextLost = reader.omit(unneededIn(start.ledgerId()))
                 ? Long.MAX_VALUE
                 : omitted.get().nextGone(start);
@@ -514,6 +539,7 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
             return closed.get();
         }
         account.close();
+        early().close();
         replaceOffloaded(null);
         List<Supplier<CompletableFuture<Void>>> closing = new ArrayList<>();
         closing.add(slot::close);

@@ -25,9 +25,25 @@ import org.apache.bookkeeper.mledger.impl.MetaStore;
  * @param metaStore metadata store of the managed ledger
  * @param client reads the ledgers directly, bypassing the managed ledger and its cache
  * @param batches decides which ledgers are read in batches
+ * @param early what was read during the open. Close it with the parts; otherwise it keeps its memory until it expires
  */
 public record LogParts(
-        ManagedLedger managedLedger, ManagedCursor cursor, MetaStore metaStore, BookKeeper client, BatchReads batches) {
+        ManagedLedger managedLedger,
+        ManagedCursor cursor,
+        MetaStore metaStore,
+        BookKeeper client,
+        BatchReads batches,
+        EarlyReads early) {
+
+    /** For a managed ledger that was open already. */
+    public LogParts(
+            ManagedLedger managedLedger,
+            ManagedCursor cursor,
+            MetaStore metaStore,
+            BookKeeper client,
+            BatchReads batches) {
+        this(managedLedger, cursor, metaStore, client, batches, EarlyReads.none());
+    }
 
     /** Why this process can no longer write to the log; empty if it can. Makes no remote call. */
     public Optional<Exception> closedReason() {

@@ -130,6 +130,11 @@ public final class ManagedLedgerLog extends BookKeeperLog {
     }
 
     @Override
+    EarlyReads early() {
+        return parts.early();
+    }
+
+    @Override
     Optional<Exception> closedReason() {
         return super.closedReason().or(parts::closedReason);
     }

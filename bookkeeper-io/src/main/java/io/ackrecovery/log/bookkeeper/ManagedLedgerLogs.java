@@ -208,11 +208,23 @@ public final class ManagedLedgerLogs implements PendingAckLogs {
                             }
                             checked.missing()
                                     .ifPresent(ledger -> MissingLedgers.remember(factory.getMetaStore(), name, ledger));
-                            return openManagedLedger(name, config, checked.last());
+                            return openChecked(name, config, checked, convert);
                         }))
-                .thenCompose(managedLedger -> openCursor(managedLedger, convert))
                 .exceptionallyCompose(failure -> checkBadVersion(name, failure));
         return Stages.classified(opened, FailureContext.of(name, "open"));
+    }
+
+    private <T> CompletableFuture<T> openChecked(
+            String name, ManagedLedgerConfig config, LastLedgerCheck.Checked checked, Function<LogParts, T> convert) {
+        StoredMetadata stored = new StoredMetadata(factory.getMetaStore(), client, config);
+        EarlyReads early = EarlyReads.start(stored, batches, name, checked.ledgers(), checked.last());
+        return Stages.call(() -> openManagedLedger(name, config, checked.last()))
+                .thenCompose(managedLedger -> openCursor(managedLedger, early, convert))
+                .whenComplete((opened, failure) -> {
+                    if (failure != null) {
+                        early.close();
+                    }
+                });
     }
 
     /** A managed ledger does not say which ledger it has failed to recover. {@code last} may be null. */
@@ -278,11 +290,12 @@ public final class ManagedLedgerLogs implements PendingAckLogs {
     }
 
     /** Closes the managed ledger if the cursor cannot be opened. */
-    private <T> CompletableFuture<T> openCursor(ManagedLedger managedLedger, Function<LogParts, T> convert) {
+    private <T> CompletableFuture<T> openCursor(
+            ManagedLedger managedLedger, EarlyReads early, Function<LogParts, T> convert) {
         return Stages.call(() -> Callbacks.openCursor(
                         managedLedger, LogKind.of(managedLedger.getName()).cursor()))
-                .thenApply(cursor ->
-                        convert.apply(new LogParts(managedLedger, cursor, factory.getMetaStore(), client, batches)))
+                .thenApply(cursor -> convert.apply(
+                        new LogParts(managedLedger, cursor, factory.getMetaStore(), client, batches, early)))
                 .exceptionallyCompose(failure -> Stages.call(() -> Callbacks.close(managedLedger))
                         .handle((none, closeFailure) -> CompletableFuture.<T>failedFuture(failure))
                         .thenCompose(failed -> failed));

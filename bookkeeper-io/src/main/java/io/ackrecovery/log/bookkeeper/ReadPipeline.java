@@ -32,7 +32,7 @@ final class ReadPipeline {
     private static final int READS_PER_WASTED = 10;
 
     /** @param cost what a read in advance has taken from the budget */
-    private record Request(LedgerRead read, Room room, long cost) {}
+    record Request(LedgerRead read, Room room, long cost) {}
 
     private final LedgerReader reader;
 
@@ -226,7 +226,7 @@ final class ReadPipeline {
     }
 
     /** A dropped read keeps its part of the budget until the response has arrived. */
-    private static void drop(Request dropped) {
+    static void drop(Request dropped) {
         dropped.read()
                 .entries()
                 .whenComplete((entries, failure) -> dropped.room().release());

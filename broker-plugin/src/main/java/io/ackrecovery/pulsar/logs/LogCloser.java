@@ -24,6 +24,7 @@ public record LogCloser(LogParts parts, OwnerCalls calls, Duration timeout) {
 
     /** Closes the cursor, the managed ledger and the writer in this order. Never fails. */
     public CompletableFuture<Void> close(Supplier<CompletableFuture<Void>> closeWriter) {
+        parts.early().close();
         return step("cursor", this::closeCursor)
                 .thenCompose(none -> step(
                         "managed ledger",

@@ -51,7 +51,10 @@ class BrokerResumeIT {
     @Test
     void acksOfAnOpenTransactionStayPendingAfterAFailureDuringReplay(BrokerCluster cluster) throws Exception {
         try (LogLines lines = new LogLines();
-                RunningBroker ours = cluster.run(BrokerCluster.OURS)) {
+                // A read during the open would use up the failures.
+                RunningBroker ours = cluster.run(
+                        BrokerCluster.OURS,
+                        conf -> conf.getProperties().setProperty("ackRecoveryLogPipelineBytes", "0"))) {
             PersistentSubscription subscription = subscription(ours, "resumed");
             List<Position> messages = addTwelve(subscription);
             List<Position> log = SubscriptionLogs.write(

@@ -298,7 +298,8 @@ class CoordinatorIT {
         ours.beginMany(id, 25);
         long unavailable = ours.ledgers(id).get(1);
         ours.unload(id);
-        broker.tap().failReads(unavailable, 4);
+        // More than the reads during the open use up.
+        broker.tap().failReads(unavailable, 25);
 
         ours.load(id);
 

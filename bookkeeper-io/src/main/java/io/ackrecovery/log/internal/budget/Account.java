@@ -3,6 +3,7 @@ package io.ackrecovery.log.internal.budget;
 import io.ackrecovery.log.internal.Priority;
 import io.ackrecovery.log.internal.budget.Parts.Charge;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +58,13 @@ public final class Account {
     public Claim claim() {
         synchronized (budget) {
             return claim == null ? new Claim(this, false) : claim;
+        }
+    }
+
+    /** Like {@link Claim#roomInAdvance}, for a request before the log's first read. */
+    public Optional<Room> roomInAdvance(long bytes, long hasInAdvance) {
+        synchronized (budget) {
+            return new Claim(this, true).roomInAdvance(bytes, hasInAdvance);
         }
     }
 
