@@ -7,7 +7,6 @@ import io.ackrecovery.log.Answers;
 import io.ackrecovery.log.LedgerLost;
 import io.ackrecovery.log.LogBatch;
 import io.ackrecovery.log.LogClosed;
-import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.PendingAckLog;
@@ -301,15 +300,9 @@ class EarlyReadsTest {
         await().ignoreExceptions()
                 .until(() -> reader.client.getLedgerMetadata(ledger).get().isClosed());
 
-        try (Writer owner = logs.writer(name)) {
-            PendingAckLog log = over(owner, early);
-
-            assertThat(Answers.readAll(log))
-                    .hasSize(20)
-                    .extracting(LogEntry::payload)
-                    .allSatisfy(payload -> assertThat(payload).containsExactly(7));
-            Answers.of(log.close());
-        }
+        // The payloads prove nothing: a bookie's read cache can still have those of the deleted ledger.
+        assertThat(replay(early)).hasSize(20);
+        assertThat(reader.requests()).isEqualTo(40);
         assertReleased();
     }
 
