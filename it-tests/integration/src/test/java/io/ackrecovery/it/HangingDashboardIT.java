@@ -91,17 +91,17 @@ class HangingDashboardIT {
 
     private static void assertTablesKeepTheirRowsInAnIncident(RunningBroker broker, Browser browser) throws Exception {
         HangingCases cases = new HangingCases(broker);
-        for (int i = 0; i < 10; i++) {
+        for (int i = 0; i < 12; i++) {
             Transaction transaction = cases.send(TOPIC + i, Duration.ofHours(1));
             cases.failOver(transaction, 0, 1_000);
             broker.client().produce(TOPIC + i, transaction, 2, 1);
         }
-        new HangingResource(broker).awaitReport(report -> report.get("count").asInt() == 10);
+        new HangingResource(broker).awaitReport(report -> report.get("count").asInt() == 12);
         browser.show(1366, 768, false);
         browser.open(broker.api() + "/");
-        Pause.until(() -> browser.text("#hanging-title").startsWith("10 ")
+        Pause.until(() -> browser.text("#hanging-title").startsWith("12 ")
                 && browser.text("#health").contains("hang."));
-        Pause.until(() -> browser.text("#hanging").contains("5 more"));
+        Pause.until(() -> browser.text("#hanging").contains("2 more"));
         browser.screenshot(Path.of("target/screenshots/hanging-incident.png"));
 
         assertThat(pixels(browser, "nodes", "clientHeight"))

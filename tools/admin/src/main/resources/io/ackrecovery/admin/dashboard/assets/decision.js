@@ -29,11 +29,9 @@ function consequences({participants, ruling: {advice}, isCoordinatorUnloaded}, e
   }
   const leftOut = participants.filter(cannotEnd).map(shortName);
   return [
-    ...advice[end].cautions.map(caution),
-    advice[end].action,
-    advice[end].effect,
+    `${advice[end].action} ${advice[end].effect} This cannot be undone.`,
     ...(leftOut.length > 0 ? [`It ends without what is deleted or terminated: ${leftOut.join(", ")}.`] : []),
-    "This cannot be undone.",
+    ...advice[end].cautions.map(caution),
   ];
 }
 

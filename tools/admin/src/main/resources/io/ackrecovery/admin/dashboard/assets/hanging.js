@@ -36,7 +36,7 @@ async function combined(reports, rule) {
     transaction: reports[0].transaction,
     // Only the broker of its coordinator knows about a doubt.
     kind: (reports.find(({kind}) => kind === "in_doubt") ?? reports[0]).kind,
-    nodes: reports.map(({node}) => node).filter(Boolean).sort(),
+    nodes: reports.map(({node}) => node).filter(Boolean),
     ageInMillis: Math.max(...reports.map((each) => each.ageInMillis)),
     firstMessage: earliest(reports.map((each) => each.firstMessage)),
     participants: distinct(reports.flatMap((each) => each.participants)),
@@ -54,7 +54,7 @@ function notExamined(report) {
     ...[missingText(addMissing({missing: report.missing}))].filter(Boolean),
     ...(report.incomplete ? ["Not all transactions were checked; raise ackRecoveryHangingMaxTransactions."] : []),
     ...report.notKnown.map((each) =>
-      `Not known: ${plural(each.transactions, "old transaction", "old transactions")} of coordinator ${each.coordinator}: ${each.reason}.`),
+      `Not known${each.node ? ` on ${each.node}` : ""}: ${plural(each.transactions, "old transaction", "old transactions")} of coordinator ${each.coordinator}: ${each.reason}.`),
     ...checks.flatMap(([broker, check]) => (check.notExamined ?? []).map((what) => `Not examined on ${broker}: ${what}.`)),
   ];
   const off = checks.filter(([, check]) => check.off).length;
@@ -138,7 +138,8 @@ export class HangingTransactions {
       }
       return rulings.get(url);
     };
-    return Promise.all(groups(reports, ({transaction}) => transaction).map((same) => combined(same, rule)));
+    return Promise.all(groups(reports, ({transaction}) => transaction)
+      .map((same) => combined(same.sort((one, other) => one.node.localeCompare(other.node)), rule)));
   }
 
   #drawReport({ok, status, body}) {

@@ -7,8 +7,10 @@ import {shortName, span, topicName} from "./format.js";
 
 /** More would push the table of recoveries far down. The preview has all participants. */
 const MAX_PARTICIPANTS = 4;
-const MAX_UNFOLDED = 5;
+const MAX_UNFOLDED = 10;
 const MAX_NAMED = 10;
+/** Two measurements of one age differ a little, and the text must not alternate between them. */
+const SAME_AGE_MILLIS = 2_000;
 
 const KINDS = {
   unknown_to_coordinator: "is unknown to its coordinator",
@@ -88,7 +90,7 @@ function item(found, open) {
 
 /** A broker that has not begun a transaction knows only since when it has seen it. */
 function ageText({ageInMillis, firstMessage}) {
-  return firstMessage?.ageInMillis > ageInMillis ? `${span(firstMessage.ageInMillis)} by its producer's clock` : `at least ${span(ageInMillis)}`;
+  return firstMessage?.ageInMillis > ageInMillis + SAME_AGE_MILLIS ? `${span(firstMessage.ageInMillis)} by its producer's clock` : `at least ${span(ageInMillis)}`;
 }
 
 /**
