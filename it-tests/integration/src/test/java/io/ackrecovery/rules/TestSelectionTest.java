@@ -37,7 +37,8 @@ class TestSelectionTest {
                 .filteredOn(file -> !matches("(?m)^@(Disabled|EnabledIf)(?!.*user\\.name)", file)
                         .isEmpty())
                 .map(TestSelectionTest::name)
-                .containsExactlyInAnyOrder("DamagedUpgradeIT", "MixedClusterIT", "OxiaIT", "TieredStorageIT");
+                .containsExactlyInAnyOrder(
+                        "DamagedUpgradeIT", "MixedClusterIT", "MixedDashboardIT", "OxiaIT", "TieredStorageIT");
     }
 
     /** Maven ignores a wrong name as long as another one in the list matches. */

@@ -4,6 +4,7 @@ import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.BrokerHome;
 import io.ackrecovery.it.support.FreePort;
 import io.ackrecovery.it.support.JavaProcess;
+import io.ackrecovery.it.support.PluginFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,11 @@ record BrokerProcess(BrokerCluster cluster, JavaProcess process, int port, int w
 
     /** Returns before the broker is ready. The settings are lines of {@code broker.conf}. */
     static BrokerProcess start(BrokerCluster cluster, Path home, List<String> settings) throws Exception {
+        return start(cluster, home, settings, PluginFiles.current());
+    }
+
+    static BrokerProcess start(BrokerCluster cluster, Path home, List<String> settings, PluginFiles build)
+            throws Exception {
         int port = FreePort.take();
         int webPort = FreePort.take();
         Stream<String> basics = Stream.of(
@@ -33,6 +39,7 @@ record BrokerProcess(BrokerCluster cluster, JavaProcess process, int port, int w
                 port,
                 webPort,
                 Stream.concat(basics, settings.stream()).toList());
+        build.install(home);
         PulsarAdmin admin = PulsarAdmin.builder()
                 .serviceHttpUrl("http://127.0.0.1:" + webPort)
                 .build();
