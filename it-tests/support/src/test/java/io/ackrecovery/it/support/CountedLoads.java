@@ -4,6 +4,7 @@ import io.ackrecovery.it.support.LockStep.Round;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -90,12 +91,14 @@ public final class CountedLoads implements AutoCloseable {
     private final LockStep steps;
     private final RunningBroker broker;
     private final PulsarClient client;
+    private final boolean hasPlugin;
     private boolean clearsCaches;
     private int loads;
 
     /** The parameters are those of {@link BrokerCluster#start}. */
     public CountedLoads(String provider, java.util.function.Consumer<ServiceConfiguration> change) throws Exception {
         cluster = BrokerCluster.withoutGarbageCollection(COPIES);
+        hasPlugin = provider.equals(BrokerCluster.OURS);
         steps = new LockStep(cluster);
         broker = cluster.runWithoutClient(provider, conf -> {
             BrokerCluster.useDefaults(conf);
@@ -174,7 +177,7 @@ public final class CountedLoads implements AutoCloseable {
         prepareClose(after, List.of(coordinators.managedLedger(id)));
         coordinators.unload(id);
         return steps.holding(() -> {
-            clearCaches();
+            prepareLoad();
             List<Round> toService = steps.until(coordinators.connect(id));
             List<Round> toWrite = steps.until(broker.broker()
                     .getTransactionMetadataStoreService()
@@ -185,7 +188,7 @@ public final class CountedLoads implements AutoCloseable {
 
     private Load load(String topic, List<Long> ledgers, FirstWrite write) throws Exception {
         return steps.holding(() -> {
-            clearCaches();
+            prepareLoad();
             CompletableFuture<Consumer<byte[]>> consumer = subscribe(topic);
             CompletableFuture<Message<byte[]>> first = consumer.thenCompose(Consumer::receiveAsync);
             List<Round> toService = steps.until(first);
@@ -238,9 +241,29 @@ public final class CountedLoads implements AutoCloseable {
         }
     }
 
-    private void clearCaches() throws IllegalAccessException {
+    private void prepareLoad() throws ReflectiveOperationException {
         if (clearsCaches) {
             broker.clearMetadataCaches();
+        }
+        if (hasPlugin) {
+            stopClockOfReads();
+        }
+    }
+
+    /**
+     * The plug-in's window for a bookie grows only while answers are prompt, and a round takes as long as the machine
+     * needs. So each load gets a clock that stands still, an hour after that of the previous load.
+     */
+    private void stopClockOfReads() throws ReflectiveOperationException {
+        long now = System.nanoTime() + TimeUnit.HOURS.toNanos(loads);
+        Class<?> type = broker.pluginLoader().loadClass("io.ackrecovery.log.internal.ReadWindows");
+        for (Object windows : ((Map<?, ?>) Interception.field(type, "OF_CLIENT", null)).values()) {
+            Interception.wrapField(
+                    type,
+                    "timing",
+                    windows,
+                    (real, method, arguments) ->
+                            method.getName().equals("nanos") ? now : Interception.proceed(real, method, arguments));
         }
     }
 
