@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.coordinator;
 
+import com.google.common.collect.Streams;
 import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.PendingAckLog;
@@ -8,11 +9,13 @@ import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.ManagedLedgerLogs;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.bookkeeper.StaleNodes;
+import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import io.ackrecovery.log.internal.lastledger.EndRuling;
 import io.ackrecovery.log.internal.lastledger.EndRuling.Verdict;
 import io.ackrecovery.log.internal.lastledger.LastLedgerRecovery;
 import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.log.internal.loss.StoredLosses;
+import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import io.ackrecovery.pulsar.logs.BrokerLog;
 import io.ackrecovery.pulsar.logs.LoadRequest;
 import io.ackrecovery.pulsar.logs.LoadRequest.LogOpener;
@@ -178,24 +181,31 @@ final class CoordinatorLoadRequest implements LoadRequest {
                             name -> settings.config(),
                             supervision.batches(),
                             () -> confirmOwner().thenApply(owned -> true));
-                    return Optional.of(abandoned ->
-                            open(logs, client, abandoned).thenApply(parts -> new OpenCoordinatorLog(parts, settings)));
+                    StoredMetadata stored = new StoredMetadata(storage.getMetaStore(), client, settings.config());
+                    return Optional.of(abandoned -> open(logs, stored, client, abandoned)
+                            .thenApply(parts -> new OpenCoordinatorLog(parts, settings)));
                 })
                 : CompletableFuture.completedFuture(Optional.empty());
     }
 
     /** One managed ledger at a time: each sets the store's transaction number as it opens, however late that is. */
-    private CompletionStage<LogParts> open(ManagedLedgerLogs logs, BookKeeper client, Set<Long> abandoned) {
+    private CompletionStage<LogParts> open(
+            ManagedLedgerLogs logs, StoredMetadata stored, BookKeeper client, Set<Long> abandoned) {
         Object attempt = new Object();
+        // Shares the round trip of the used ledger. The check of the last ledger reports a failure.
+        CompletableFuture<Optional<Long>> likelyLast = Stages.call(() -> stored.ledgers(log))
+                .thenApply(all -> Streams.findLast(all.stream()).map(Ledger::id))
+                .exceptionally(unknown -> Optional.empty());
         return Stages.classified(store.usedLedger().read(), FailureContext.of(log, "open"))
                 .thenCompose(appended -> {
                     used.addAll(appended);
-                    return logs.openParts(
+                    return likelyLast.thenCompose(likely -> logs.openParts(
                             log,
                             abandoned,
                             used,
+                            likely,
                             last -> checkLastLedger(client, last, appended.contains(last.getLedgerId())),
-                            () -> beginOpen(attempt));
+                            () -> beginOpen(attempt)));
                 })
                 .whenComplete((parts, failure) -> {
                     if (failure != null) {
