@@ -11,7 +11,6 @@ import io.ackrecovery.it.support.SubscriptionLogs;
 import io.ackrecovery.it.support.TopicWriter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,19 +30,14 @@ import org.apache.pulsar.broker.transaction.pendingack.TransactionPendingAckStor
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleDisabled;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.policies.data.RetentionPolicies;
-import org.apache.pulsar.metadata.impl.AbstractMetadataStore;
 
 /** The time to replay one long log, on each of two {@link Sides}, and what limits it: the reads, and Pulsar's handle. */
 final class LongReplayBenchmark implements Sides.Workload {
 
-    private static final List<String> CASES =
-            List.of("small", "small-striped", "large", "parts", "client", "holes", "short");
+    private static final List<String> CASES = List.of("small", "small-striped", "large", "parts", "client", "holes");
     private static final Set<String> WITH_LIMITS = Set.of("small", "small-striped", "parts", "client");
     private static final int CLIENT_RECORDS = 55_000;
     private static final int RECORDS_WITH_HOLES = 3_000;
-
-    /** So long that all other work disappears behind it. */
-    private static final Duration ROUND_TRIP = Duration.ofMillis(200);
 
     private static final int LARGE_ENTRIES = 1_500;
     private static final int LARGE_BYTES = 128_000;
@@ -122,12 +116,9 @@ final class LongReplayBenchmark implements Sides.Workload {
         pendingAcks = switch (name) {
             case "client" -> replayOf(topic, repeated(topic, writeWithClient(topic, CLIENT_RECORDS)));
             case "holes" -> replayOf(topic, withHoles(writeWithClient(topic, RECORDS_WITH_HOLES)));
-            case "short" -> generated(topic, 1, false);
             default -> generated(topic, options.number("--records", 100_000), name.equals("parts"));
         };
-        replay = name.equals("short")
-                ? this::roundTrips
-                : () -> Map.of("s", pendingAcks.load().seconds(provider));
+        replay = () -> Map.of("s", pendingAcks.load().seconds(provider));
         return Map.of();
     }
 
@@ -154,14 +145,6 @@ final class LongReplayBenchmark implements Sides.Workload {
         figures.put("handle s", pendingAcks.load().seconds(HandleAlone.of(entries)));
         BenchmarkBroker.use(broker.broker(), provider);
         return figures;
-    }
-
-    /** Counts the requests to the metadata store that a first load waits for, one after the other. */
-    private Map<String, Double> roundTrips() throws Exception {
-        ((AbstractMetadataStore) broker.broker().getLocalMetadataStore()).invalidateAll();
-        double seconds = cluster.withMetadataRoundTrip(
-                ROUND_TRIP, () -> pendingAcks.load().seconds(provider));
-        return Map.of("s", seconds, "round trips", Math.floor(seconds * 1000 / ROUND_TRIP.toMillis()));
     }
 
     private ClientLog writeWithClient(PersistentTopic topic, int records) throws Exception {

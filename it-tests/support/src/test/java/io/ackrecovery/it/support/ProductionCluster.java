@@ -297,16 +297,6 @@ public final class ProductionCluster implements AutoCloseable {
         }
     }
 
-    /** Lets each request to the metadata store take this long during the steps. */
-    public <T> T withMetadataRoundTrip(Duration latency, Callable<T> steps) throws Exception {
-        metadata.setLatency(latency);
-        try {
-            return steps.call();
-        } finally {
-            metadata.setLatency(METADATA_LATENCY);
-        }
-    }
-
     /** The brokers lose their connections to the metadata store, and resume their sessions. */
     public void interruptMetadata() {
         metadata.dropConnections();
