@@ -8,7 +8,7 @@ import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.PendingAckLogs;
 import io.ackrecovery.log.ReadState;
-import io.ackrecovery.log.internal.ReadsInTurn;
+import io.ackrecovery.log.ReadsInTurn;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

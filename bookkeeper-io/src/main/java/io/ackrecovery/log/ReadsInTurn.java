@@ -1,10 +1,5 @@
-package io.ackrecovery.log.internal;
+package io.ackrecovery.log;
 
-import io.ackrecovery.log.LogGap;
-import io.ackrecovery.log.LogPosition;
-import io.ackrecovery.log.LogRead;
-import io.ackrecovery.log.PendingAckLog;
-import io.ackrecovery.log.ReadState;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
