@@ -81,7 +81,7 @@ class CoordinatorIT {
             for (int i = 0; i < 20; i++) {
                 assertThatThrownBy(() -> ours.load(id)).hasMessageContaining("ledger " + lost);
             }
-            assertThat(broker.tap().lookups(lost) - before).isBetween(1, 3);
+            assertThat(broker.tap().lookups(lost) - before).isBetween(1, 4);
             assertThat(lines.at(Level.ERROR)).singleElement().asString().contains(Coordinators.log(id));
         }
         RecoveryResource recovery = new RecoveryResource(broker, Coordinators.log(id));

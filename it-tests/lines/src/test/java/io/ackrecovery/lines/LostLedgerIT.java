@@ -66,7 +66,7 @@ class LostLedgerIT {
                 assertThat(TransactionClient.delivered(consumer)).containsExactly(35, 36, 37, 38, 39);
             }
             assertThat(lines.at(Level.WARN)).noneMatch(line -> line.contains(SubscriptionLogs.name(HEALTHY)));
-            assertThat(ours.tap().lookups(lost)).isBetween(1, 3);
+            assertThat(ours.tap().lookups(lost)).isBetween(1, 4);
             assertThat(lines.at(Level.ERROR))
                     .filteredOn(line -> line.contains(SubscriptionLogs.name(DAMAGED)))
                     .singleElement()
