@@ -54,8 +54,7 @@ record LogClaims(PulsarService broker, BrokerSupervision recovery) {
     private record Shared(List<SubscriptionName> others) implements Claim {}
 
     /** Read-only. The claim of a subscription that no longer exists does not count. */
-    CompletableFuture<Claim> find(PersistentSubscription subscription) {
-        SubscriptionName name = SubscriptionName.of(subscription);
+    CompletableFuture<Claim> find(SubscriptionName name) {
         return existing(name.withSameLog())
                 .thenCompose(others ->
                         others.isEmpty() ? CompletableFuture.completedFuture(new NoNamesake()) : read(name, others));
@@ -134,8 +133,7 @@ record LogClaims(PulsarService broker, BrokerSupervision recovery) {
     }
 
     /** Lets the log's next opening store the claim, if another subscription can have its name. */
-    static void claim(PersistentSubscription subscription, ManagedLedgerConfig ofLog) {
-        SubscriptionName name = SubscriptionName.of(subscription);
+    static void claim(SubscriptionName name, ManagedLedgerConfig ofLog) {
         if (!name.withSameLog().isEmpty()) {
             ofLog.setManagedLedgerInterceptor(new ClaimOnOpen(name.topic()));
         }

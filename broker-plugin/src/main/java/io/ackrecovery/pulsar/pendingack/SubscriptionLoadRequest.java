@@ -18,6 +18,7 @@ import io.ackrecovery.pulsar.logs.LoadRequest.LogOpener;
 import io.ackrecovery.pulsar.logs.LoadRequest.OpenLog;
 import io.ackrecovery.pulsar.logs.LogCloser;
 import io.ackrecovery.pulsar.logs.OwnerCalls;
+import io.ackrecovery.pulsar.logs.SubscriptionName;
 import io.ackrecovery.pulsar.logs.TopicLog;
 import io.ackrecovery.pulsar.metadata.OwnNodes;
 import io.ackrecovery.pulsar.runtime.BrokerSettings;
@@ -141,7 +142,7 @@ final class SubscriptionLoadRequest implements LoadRequest {
         return found.logs(
                 recovery.batches(),
                 ofTopic,
-                config -> LogClaims.claim(subscription.subscription(), config),
+                config -> LogClaims.claim(SubscriptionName.of(subscription.subscription()), config),
                 (logs, client) -> abandoned -> logs.openParts(
                                 log(),
                                 abandoned,
@@ -149,7 +150,11 @@ final class SubscriptionLoadRequest implements LoadRequest {
                                 found.likelyLastLedger(),
                                 last -> recoverEnd(client, last),
                                 this::awaitsLog)
-                        .thenApply(OpenPendingAckLog::new));
+                        .thenApply(this::asOpenLog));
+    }
+
+    OpenLog asOpenLog(LogParts parts) {
+        return new OpenPendingAckLog(parts);
     }
 
     private CompletableFuture<Void> recoverEnd(BookKeeper client, LedgerMetadata last) {
@@ -158,7 +163,7 @@ final class SubscriptionLoadRequest implements LoadRequest {
                 .thenCompose(ruling -> awaitsLog() ? end.recover(ruling) : CompletableFuture.completedFuture(null));
     }
 
-    private boolean awaitsLog() {
+    boolean awaitsLog() {
         return !answer.isDone() && closedReason().isEmpty();
     }
 
