@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Level;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.BrokerHome;
 import io.ackrecovery.it.support.Browser;
+import io.ackrecovery.it.support.Dashboard;
 import io.ackrecovery.it.support.FreePort;
 import io.ackrecovery.it.support.JavaProcess;
 import io.ackrecovery.it.support.LogLines;
@@ -181,15 +182,14 @@ class BrokerStartIT {
             enterToken(browser, Roles.READER);
             Pause.until(() -> browser.text("#count").equals("1 recovery"));
             assertThat(browser.text("#live")).isEqualTo("live");
-            browser.click(".scroll .row");
+            new Dashboard(browser).openRow("Stopped");
             Pause.until(() -> browser.text("#message").contains("needs a superuser"));
             assertThat(browser.text("#retry")).isEmpty();
             browser.press("\uE00C");
 
             browser.click("#forget");
             enterToken(browser, Roles.ADMIN);
-            Pause.until(() -> !browser.text(".scroll .row").isEmpty());
-            browser.click(".scroll .row");
+            new Dashboard(browser).openRow("Stopped");
             Pause.until(() -> !browser.text("#retry").isEmpty());
             browser.click("#retry");
             Pause.until(() -> browser.text("#message").contains("Accepted"));
