@@ -45,7 +45,7 @@ record HandleSource(ReadHandle handle, String destination, ToIntFunction<ByteBuf
                 first, Math.min(count, MAX_SINGLE_READS), averageBytes, EntryCopy.within(keptBytes, takeRoom));
     }
 
-    private final class HandleRange implements Range, Read {
+    private final class HandleRange implements Range, Read.Probed {
         private final long first;
         private final int count;
         private final EntryCopy copy;
@@ -78,6 +78,18 @@ record HandleSource(ReadHandle handle, String destination, ToIntFunction<ByteBuf
         @Override
         public Request requestTo(String only) {
             return new Request(count, count * averageBytes, count, onResponse -> send());
+        }
+
+        @Override
+        public long ledger() {
+            return handle.getId();
+        }
+
+        /** A failure is left to the read, which will meet it too. */
+        @Override
+        public CompletionStage<Result> probe(String only) {
+            return HandleEntries.read(handle, first, 1, entry -> null)
+                    .handle((read, failed) -> failed == null ? Result.COMPLETE : Result.INCOMPLETE);
         }
 
         private CompletionStage<Result> send() {

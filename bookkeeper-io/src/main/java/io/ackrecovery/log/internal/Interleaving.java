@@ -26,11 +26,8 @@ final class Interleaving {
     /** From this size on, a batch of the default size has fewer entries than a read of a stock broker. */
     private static final int LARGE_ENTRY_BYTES = 2_600;
 
-    /** A bookie with Pulsar's settings reads so many entries ahead, up to half of its cache. */
-    private static final int READ_AHEAD_ENTRIES = 1_000;
-
     /** A small cache keeps this much for each of two logs. */
-    private static final long SHORT_READ_AHEAD_BYTES = 4 << 20;
+    static final long SHORT_READ_AHEAD_BYTES = 4 << 20;
 
     /** For the log to ask again, and for the answer. Even a bookie with a slow disk answers promptly from its cache. */
     private static final long PROMPT = MILLISECONDS.toNanos(100);
@@ -104,8 +101,7 @@ final class Interleaving {
         for (Priority other : placed.keySet()) {
             ahead += order.compare(other, log) < 0 ? 1 : 0;
         }
-        long readAhead = Math.min(log.bytes(), READ_AHEAD_ENTRIES * turn.request.bytes() / turn.entries());
-        return ahead < Math.max(places, readAhead <= SHORT_READ_AHEAD_BYTES ? 2 : 1);
+        return ahead < Math.max(places, turn.readAheadBytes() <= SHORT_READ_AHEAD_BYTES ? 2 : 1);
     }
 
     /** For a log that does not lag. */
@@ -121,14 +117,8 @@ final class Interleaving {
         return lagging.isEmpty() ? Lag.NONE : lagging.getOrDefault(log, Lag.NONE);
     }
 
-    private static boolean applies(Turn turn) {
-        Priority log = turn.ticket.priority;
-        return !log.urgent()
-                && !turn.isHedge
-                && !turn.ticket.read.isStriped()
-                && turn.entries() > 0
-                && turn.request.bytes() < log.bytes()
-                && (turn.ticket.precedesLargeEntries || hasLargeEntries(turn));
+    static boolean applies(Turn turn) {
+        return turn.readAheadBytes() > 0 && (turn.ticket.precedesLargeEntries || hasLargeEntries(turn));
     }
 
     private static boolean hasLargeEntries(Turn turn) {

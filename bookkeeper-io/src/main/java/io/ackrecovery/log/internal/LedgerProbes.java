@@ -6,8 +6,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Finds out which ledgers a bookie still serves while other reads hang there. A probe requests a single entry, so it
- * adds little to the queue of a bookie that is only slow. Guarded by {@link ReadWindows}.
+ * Finds out which ledgers a bookie still serves while other reads hang there, or how fast while others are late. A probe
+ * requests a single entry, so it adds little to the queue of a bookie that is only slow.
+ * Guarded by {@link ReadWindows}.
  */
 final class LedgerProbes {
     /** A probe weighs one unit, or one for each such part of a large entry. */
@@ -18,18 +19,18 @@ final class LedgerProbes {
 
     private static final int MAX_WEIGHT = Window.MAX_MESSAGES;
 
-    record Probe(Ticket ticket, Read.OfLedger read, long weight, long sentAt) {}
+    record Probe(Ticket ticket, Read.Probed read, long weight, long sentAt) {}
 
     private final Map<Long, Probe> unanswered = new HashMap<>();
     private final Set<Long> served = new HashSet<>();
     private long weight;
     private long allowedWeight = WEIGHT_PER_TICK;
 
-    boolean mayProbe(Read.OfLedger read) {
+    boolean mayProbe(Read.Probed read) {
         return weight < allowedWeight && !unanswered.containsKey(read.ledger());
     }
 
-    Probe begin(Turn turn, Read.OfLedger read, long now) {
+    Probe begin(Turn turn, Read.Probed read, long now) {
         long ofOneEntry = Math.max(1, turn.request.bytes() / BYTES_PER_UNIT / Math.max(1, turn.request.entries()));
         Probe probe = new Probe(turn.ticket, read, ofOneEntry, now);
         unanswered.put(read.ledger(), probe);
@@ -37,6 +38,7 @@ final class LedgerProbes {
         return probe;
     }
 
+    /** @param isServed whether the bookie has answered while other reads hang */
     void onEnded(Probe probe, boolean isServed) {
         if (unanswered.remove(probe.read().ledger(), probe)) {
             weight -= probe.weight();

@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * Which log goes first wherever reads queue: urgent logs, then the shortest log, then the log that was opened first.
  * Finishing one log after the other lets most of them serve early. Short means few bytes, because one entry of a topic
- * can be larger than a whole log of acknowledgements. A window compares only the {@linkplain #group groups} of the logs.
+ * can be larger than a whole log of acknowledgements. A window compares only the {@linkplain #sizeClass classes of size} of the logs.
  *
  * @param bytes an estimate of what storage must deliver for the whole log
  * @param number rises with each log
@@ -27,10 +27,10 @@ public record Priority(boolean urgent, long bytes, long number, Optional<String>
     }
 
     /**
-     * The same number for logs of similar size, which wait for each other's reads in a {@link Window}. It is the logarithm
-     * of the bytes to the base {@link #GROUP_FACTOR}. Urgent logs have groups of their own, with negative numbers.
+     * The same number for logs of similar size, which can share a group in a {@link Window}. It is the logarithm
+     * of the bytes to the base {@link #GROUP_FACTOR}. Urgent logs have classes of their own, with negative numbers.
      */
-    int group() {
+    int sizeClass() {
         int magnitude = 0;
         for (long rest = bytes; rest >= GROUP_FACTOR; rest /= GROUP_FACTOR) {
             magnitude++;

@@ -25,8 +25,8 @@ public interface Read {
         }
     }
 
-    /** A read from bookies. A bookie serves each ledger on one of its threads, so single ledgers can hang. */
-    interface OfLedger extends Read {
+    /** A read for whose ledger a copy can be tried with little load. */
+    interface Probed extends Read {
         long ledger();
 
         /**
@@ -35,6 +35,9 @@ public interface Read {
          */
         CompletionStage<Result> probe(String copy);
     }
+
+    /** A read from bookies. A bookie serves each ledger on one of its threads, so single ledgers can hang. */
+    interface OfLedger extends Probed {}
 
     /**
      * What the read asks of one bookie.

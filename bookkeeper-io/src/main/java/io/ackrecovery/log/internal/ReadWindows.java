@@ -171,7 +171,7 @@ public final class ReadWindows {
         synchronized (this) {
             long now = timing.nanos();
             for (Window window : windows.values()) {
-                if (window.interleaving.onLedgerEnded(log)) {
+                if (window.onLedgerEnded(log)) {
                     admit(window, now);
                 }
             }
@@ -235,6 +235,10 @@ public final class ReadWindows {
         return (int) Math.max(1, logs / mostBusy);
     }
 
+    private boolean hasPlace(Turn turn, long now) {
+        return turn.window.hasPlaceFor(turn, places(), Math.max(2, stock.threads() / mostBusy), now);
+    }
+
     private int share(int windowsInUse) {
         int stockLoad = STOCK_ENTRIES_PER_THREAD * stock.logs();
         return Math.max(Limit.MIN_SHARE, Math.min(Window.MAX_MESSAGES, stockLoad / Math.max(1, windowsInUse)));
@@ -289,11 +293,9 @@ public final class ReadWindows {
     }
 
     private void admit(Window window, long now) {
-        int places = places();
-
-        admit(window, turn -> !window.interleaving.lags(turn) && window.hasPlaceFor(turn, places, now), now);
+        admit(window, turn -> !window.interleaving.lags(turn) && hasPlace(turn, now), now);
         if (!lagging.isEmpty()) {
-            admit(window, turn -> window.hasPlaceFor(turn, places, now), now);
+            admit(window, turn -> hasPlace(turn, now), now);
         }
         if (window.isIdle()) {
             busy.remove(window);
@@ -415,7 +417,7 @@ public final class ReadWindows {
             ticking = false;
             keepTicking();
             long now = timing.nanos();
-            windows.values().forEach(window -> window.interleaving.forgetPaused(stock::isReading, now));
+            windows.values().forEach(window -> window.reviewPlaces(stock::isReading, now));
             for (Window window : List.copyOf(busy)) {
                 window.inFlight().forEach(turn -> checkInFlight(turn, now));
                 window.waiting().forEach(turn -> moveIfFaster(turn, now));
@@ -464,7 +466,7 @@ public final class ReadWindows {
                 .toList();
         boolean mayStay = copies.isEmpty() || copies.contains(turn.window.bookie);
         Window best = mayStay ? choose(turn.window, copies, now) : choose(copies, now);
-        if (best == turn.window && !best.interleaving.lags(turn) && !best.hasPlaceFor(turn, places(), now)) {
+        if (best == turn.window && !best.interleaving.lags(turn) && !hasPlace(turn, now)) {
             best = copies.stream()
                     .map(copy -> window(copy, now))
                     .filter(other -> other.hasFreePlace(places(), now))

@@ -4,8 +4,10 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.ackrecovery.log.internal.LedgerProbes.Probe;
+import io.ackrecovery.log.internal.Pace.Speed;
 import io.ackrecovery.log.internal.Read.Result;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -15,6 +17,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.WeakHashMap;
 import java.util.function.Predicate;
 
 /**
@@ -22,9 +25,9 @@ import java.util.function.Predicate;
  *
  * <p>One rule admits reads. The reads <i>ahead</i> of a read are those in flight, and those that wait in front of it. <b>A
  * read is sent if it fits into the window with all reads ahead, or into a quarter of the window with those of its
- * {@linkplain Priority#group group}.</b> So the window serves its queue in order, but a group of slow logs, short or long,
- * cannot hold up another group. The rule applies to entries, messages and bytes, each on its own. A read of any size fits
- * if its group has none ahead.
+ * group.</b> A group has the logs of a similar {@linkplain Priority#sizeClass size} and {@linkplain Pace speed}. So the
+ * window serves its queue in order, but slow logs cannot hold up faster ones, nor long logs short ones. The rule applies to
+ * entries, messages and bytes, each on its own. A read of any size fits if its group has none ahead.
  *
  * <p>When the bookie falls silent, the reads in flight count as hanging. The cause can be one stuck thread, so hanging
  * reads count for no group. That leaves a quarter to the ledgers for which the bookie answers a {@link LedgerProbes probe}.
@@ -63,6 +66,13 @@ final class Window {
     private final Set<Turn> hanging = new HashSet<>();
 
     private final LedgerProbes probes = new LedgerProbes();
+    private final ColdReads coldReads = new ColdReads();
+
+    /** Weak, because a window does not learn that a log was closed. */
+    private final Map<Priority, Pace> paces = new WeakHashMap<>();
+
+    /** Until then, logs are known to be late here. */
+    private long lateUntil;
 
     private long waitingWeight;
     private long weight;
@@ -83,6 +93,23 @@ final class Window {
         limit = new Limit(now);
         this.interleaving = interleaving;
         usedAt = now;
+        lateUntil = now;
+    }
+
+    Pace paceOf(Ticket ticket) {
+        return paces.computeIfAbsent(ticket.priority, first -> new Pace(ticket.submittedAt));
+    }
+
+    /** Returns whether that can let another log read. */
+    boolean onLedgerEnded(Priority log) {
+        boolean hadPlace = interleaving.onLedgerEnded(log);
+        return coldReads.onEnded(log) || hadPlace;
+    }
+
+    /** Takes the places of the logs that no longer use them well. */
+    void reviewPlaces(Predicate<Priority> isReading, long now) {
+        interleaving.forgetPaused(isReading, now);
+        coldReads.onTick(isReading, now);
     }
 
     void add(Turn turn) {
@@ -95,9 +122,15 @@ final class Window {
         waitingWeight -= turn.entries();
     }
 
-    /** Only a read can show that a bookie works again, so none waits for a place after a failure or a long silence. */
-    boolean hasPlaceFor(Turn turn, int places, long now) {
-        return failing || (owesResponse && now - silentSince > MAX_PATIENCE) || interleaving.allows(turn, places);
+    /**
+     * Only a read can show that a bookie works again, so none waits for a place after a failure or a long silence.
+     *
+     * @param stockLogs how many logs a stock broker would read from this bookie at once
+     */
+    boolean hasPlaceFor(Turn turn, int places, int stockLogs, long now) {
+        return failing
+                || (owesResponse && now - silentSince > MAX_PATIENCE)
+                || (interleaving.allows(turn, places) && coldReads.allows(turn, places, stockLogs, now));
     }
 
     /** Whether one more log with large entries would be read at once. */
@@ -114,30 +147,54 @@ final class Window {
             return Optional.empty();
         }
         Load all = new Load();
-        Map<Integer, Load> groups = new HashMap<>();
+        // While all answers are prompt, a new log has no reason to begin before the older ones.
+        Groups groups = new Groups(hasLateLogs(now) ? Speed.UNKNOWN : Speed.PROMPT);
         for (Turn turn : inFlight) {
             all.add(turn);
             if (!hangs(turn)) {
-                groups.computeIfAbsent(turn.group, first -> new Load()).add(turn);
+                groups.of(turn.sizeClass, turn.speed).add(turn);
             }
         }
-        Turn refused = null;
         for (Turn turn : waiting) {
-            if (refused != null && refused.group == turn.group) {
+            Load ofGroup = groups.of(turn.sizeClass, turn.pace.speed());
+            if (ofGroup.isFull) {
                 // It cannot fit either.
                 all.add(turn);
             } else if (!needsProbe(turn) && isAllowed.test(turn)) {
-                Load ofGroup = groups.computeIfAbsent(turn.group, first -> new Load());
                 ofGroup.add(turn);
                 all.add(turn);
                 if (fits(all, ofGroup, limit.get(share), maxBytes)) {
                     begin(turn, share, now);
                     return Optional.of(turn);
                 }
-                refused = turn;
+                ofGroup.isFull = true;
             }
         }
         return Optional.empty();
+    }
+
+    /** The load of each group. Quick for turns in the order of the queue, because each admission passes them all. */
+    private static final class Groups {
+        private final Map<Integer, Map<Speed, Load>> bySize = new HashMap<>();
+        private final Speed ofNewLogs;
+        private Map<Speed, Load> current = Map.of();
+        private int currentSize;
+
+        Groups(Speed ofNewLogs) {
+            this.ofNewLogs = ofNewLogs;
+        }
+
+        Load of(int sizeClass, Speed speed) {
+            if (current.isEmpty() || sizeClass != currentSize) {
+                currentSize = sizeClass;
+                current = bySize.computeIfAbsent(sizeClass, first -> new EnumMap<>(Speed.class));
+            }
+            return current.computeIfAbsent(speed == Speed.UNKNOWN ? ofNewLogs : speed, first -> new Load());
+        }
+    }
+
+    private boolean hasLateLogs(long now) {
+        return now - lateUntil < 0;
     }
 
     /** Takes a read together with all reads ahead of it, and together with those of its group. */
@@ -154,6 +211,7 @@ final class Window {
         long entries;
         long messages;
         long bytes;
+        boolean isFull;
 
         void add(Turn turn) {
             reads++;
@@ -168,7 +226,9 @@ final class Window {
         inFlight.add(next);
         weight += next.entries();
         next.sentAt = now;
+        next.speed = next.pace.speed();
         interleaving.onSent(next, now);
+        coldReads.onSent(next, now);
         next.testsLimit = weight >= limit.get(share) / (READS + 1);
         if (!owesResponse) {
             owesResponse = true;
@@ -180,8 +240,32 @@ final class Window {
         return !hanging.isEmpty() && turn.ticket.read instanceof Read.OfLedger read && !probes.isServed(read);
     }
 
-    /** Returns the probes to send. The turns behind one that only lacks room need none yet. */
+    /** Returns the probes to send. */
     List<Probe> beginProbes(Predicate<Turn> isAllowed, long now) {
+        if (!hanging.isEmpty()) {
+            return probeForHangs(isAllowed, now);
+        }
+        return hasLateLogs(now) && isAnswering(now) ? probeForSpeed(now) : List.of();
+    }
+
+    /** A log that has not been measured, or not since it has healed, would wait for the whole replays of its group. */
+    private List<Probe> probeForSpeed(long now) {
+        List<Probe> begun = new ArrayList<>();
+        for (Turn turn : waiting) {
+            if (turn.ticket.awaited
+                    && !turn.isHedge
+                    && turn.pace.isProbeDue(turn.ticket.submittedAt, now)
+                    && coldReads.isCheapToProbe(turn, now)
+                    && turn.ticket.read instanceof Read.Probed read
+                    && probes.mayProbe(read)) {
+                begun.add(probes.begin(turn, read, now));
+            }
+        }
+        return begun;
+    }
+
+    /** The turns behind one that only lacks room need no probe yet. */
+    private List<Probe> probeForHangs(Predicate<Turn> isAllowed, long now) {
         List<Probe> begun = new ArrayList<>();
         for (Turn turn : waiting) {
             if (!needsProbe(turn) && isAllowed.test(turn)) {
@@ -199,11 +283,12 @@ final class Window {
     }
 
     void onProbed(Probe probe, Result result, long now) {
-        probes.onEnded(probe, result.isServed());
+        probes.onEnded(probe, result.isServed() && !hanging.isEmpty());
         usedAt = now;
         if (result.isServed()) {
             onAnswer(now);
             interleaving.onServed(probe.ticket(), probe.sentAt(), now);
+            paceOf(probe.ticket()).onProbed(now - probe.sentAt(), now);
         } else {
             interleaving.onFailed(probe.ticket().priority);
         }
@@ -252,7 +337,12 @@ final class Window {
         }
         if (result == Result.COMPLETE || result == Result.PARTIAL) {
             interleaving.onServed(turn.ticket, turn.sentAt, now);
+            turn.pace.onAnswered(now - turn.sentAt, now);
+            if (turn.pace.speed().isSlowerThan(Speed.PROMPT)) {
+                lateUntil = now + patience() + now - turn.sentAt;
+            }
         } else {
+            coldReads.onEnded(turn.ticket.priority);
             interleaving.onFailed(turn.ticket.priority);
         }
         if (result.isServed() && hangs(turn)) {

@@ -240,6 +240,61 @@ class ReadWindowsTest {
         assertThat(later.isUnsent()).as(fault).isFalse();
     }
 
+    private Ticket submitSmallEntries(Priority log) {
+        return windows.submit(new TestRead(50, 100_000, 1, "a"), log, true, HEDGE_AFTER);
+    }
+
+    /** With two places and two threads. A bookie reads 2 MB ahead for each, so four may begin. */
+    private List<Priority> logsWithSmallEntries() {
+        windows.matchStockThreads(2);
+        List<Priority> logs = Stream.generate(() -> windows.priority(false, LARGE_LOG_BYTES))
+                .limit(4)
+                .toList();
+        logs.forEach(this::submitSmallEntries);
+        answer("a", ofMillis(1), Result.COMPLETE);
+        return logs;
+    }
+
+    @Test
+    void aLogWithSmallEntriesBeginsWhenAnEarlierOneEnds() {
+        List<Priority> earlier = logsWithSmallEntries();
+
+        Ticket later = submitSmallEntries(windows.priority(false, LARGE_LOG_BYTES));
+        assertThat(later).matches(Ticket::isUnsent).matches(Ticket::isQueued);
+        assertThat(submitSmallEntries(earlier.get(3)).isUnsent()).isFalse();
+
+        windows.onLedgerEnded(earlier.get(0));
+        assertThat(later.isUnsent()).isFalse();
+    }
+
+    @Test
+    void coordinatorsOtherSizesAndTinyEntriesBeginAtOnce() {
+        logsWithSmallEntries();
+
+        List<Ticket> others = List.of(
+                submitSmallEntries(windows.priority(true, LARGE_LOG_BYTES)),
+                submitSmallEntries(windows.priority(false, 8 * LARGE_LOG_BYTES)),
+                windows.submit(
+                        new TestRead(50, 5_000, 1, "a"), windows.priority(false, LARGE_LOG_BYTES), true, HEDGE_AFTER));
+
+        assertThat(others).noneMatch(Ticket::isUnsent);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"answers are late, 100, 0, 1", "targets hang, 1, 3200, 3", "targets are slow, 1, 500, 10"})
+    void logsWithSmallEntriesHoldUpTheNextOnlyForAWhile(String cause, int answerMillis, int applyMillis, int seconds) {
+        List<Priority> earlier = logsWithSmallEntries();
+        Ticket later = submitSmallEntries(windows.priority(false, LARGE_LOG_BYTES));
+
+        while (later.isUnsent() && time.nanos() < ofSeconds(60).toNanos()) {
+            earlier.forEach(this::submitSmallEntries);
+            answer("a", ofMillis(answerMillis), Result.COMPLETE);
+            time.advance(ofMillis(applyMillis));
+        }
+
+        assertThat(Duration.ofNanos(time.nanos())).isBetween(ofSeconds(seconds), ofSeconds(seconds + 1));
+    }
+
     @Test
     void aTimeoutHalvesTheWindow() {
         submit(100, "a");

@@ -69,6 +69,7 @@ final class SizedLogs implements PendingAckLogs, Timing {
     private final Map<Storage, BookKeeper> clients = new EnumMap<>(Storage.class);
     private final List<Copy> copies = new ArrayList<>();
     private long copiedBytes;
+    private Optional<BookieModel> bookies = Optional.empty();
 
     SizedLogs(EventLoop loop, ReadSettings settings) {
         this.loop = loop;
@@ -85,6 +86,16 @@ final class SizedLogs implements PendingAckLogs, Timing {
     String add(Storage storage, int[] sizes, Duration delay) {
         logs.add(new Stored(logs.size(), storage, sizes, delay));
         return Integer.toString(logs.size() - 1);
+    }
+
+    /** For the reads that are sent from now on. */
+    void setDelay(String log, Duration delay) {
+        logs.get(Integer.parseInt(log)).delay = delay;
+    }
+
+    /** Lets this model serve all reads from now on. */
+    void serveFrom(BookieModel model) {
+        bookies = Optional.of(model);
     }
 
     /** Windows and the budget know an urgent log by the name of its managed ledger. */
@@ -187,7 +198,7 @@ final class SizedLogs implements PendingAckLogs, Timing {
         private final Storage storage;
         private final int[] sizes;
         private final long length;
-        private final Duration delay;
+        private Duration delay;
         private boolean hangs;
         private boolean isCoordinator;
 
@@ -230,7 +241,9 @@ final class SizedLogs implements PendingAckLogs, Timing {
                 entries.add(LedgerEntryImpl.create(id, entry, size, new WatchedBuffer(size)));
             }
             boolean fails = storage == Storage.FLAKY && loop.random().nextInt(10) == 0;
-            loop.after(delay.plusMillis(loop.random().nextInt(1, 10)).toNanos(), () -> {
+            long served = bookies.map(model -> model.serve(id, sizes, (int) first, (int) last, loop.nanos()))
+                    .orElse(0L);
+            loop.after(served + delay.plusMillis(loop.random().nextInt(1, 10)).toNanos(), () -> {
                 if (fails) {
                     answer.completeExceptionally(new BKException.BKTimeoutException());
                 } else {
