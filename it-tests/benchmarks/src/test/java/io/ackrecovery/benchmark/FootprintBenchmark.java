@@ -27,6 +27,9 @@ final class FootprintBenchmark {
     /** Loaded before a measurement, so that the plug-in has started. */
     private static final String WARM_UP = "warm-up";
 
+    /** Pulsar's default for batched writes. A record has about 200 bytes. */
+    private static final int RECORDS_PER_ENTRY = 512;
+
     private static final int SICK_LOGS = 16;
     private static final int SLOW_DISK_BYTES_PER_SECOND = 5_000_000;
 
@@ -100,7 +103,8 @@ final class FootprintBenchmark {
                     writer, "outlier", cases.contains("outlier") ? logs : 0, FootprintTopics.logWithOutlier());
             FootprintTopics.writeMessages(writer, "messages", cases.contains("messages") ? logs : 0);
             for (int scale : scales) {
-                List<byte[]> log = FootprintTopics.batchedLog(1_000L * kilobytes * scale);
+                List<byte[]> log = FootprintTopics.batchedLog(
+                        1_000L * kilobytes * scale, options.number("--records", RECORDS_PER_ENTRY));
                 ledgers.put(
                         scale,
                         FootprintTopics.write(writer, "log" + scale, cases.contains("takeover") ? logs : 0, log));

@@ -27,9 +27,6 @@ final class FootprintTopics {
     private static final String SNAPSHOTS = "persistent://public/default/__transaction_buffer_snapshot";
     private static final int WRITERS = 32;
 
-    /** Pulsar's default for batched writes. */
-    private static final int RECORDS_PER_ENTRY = 512;
-
     private static final int MESSAGES_PER_BATCH = 1_000;
 
     private FootprintTopics() {}
@@ -110,11 +107,11 @@ final class FootprintTopics {
                 == LongRunningProcessStatus.Status.SUCCESS);
     }
 
-    static List<byte[]> batchedLog(long bytes) {
+    static List<byte[]> batchedLog(long bytes, int recordsPerEntry) {
         List<byte[]> log = new ArrayList<>();
         long written = 0;
         while (written < bytes) {
-            byte[] entry = EntryShape.ofBatches(log.size(), RECORDS_PER_ENTRY, MESSAGES_PER_BATCH);
+            byte[] entry = EntryShape.ofBatches(log.size(), recordsPerEntry, MESSAGES_PER_BATCH);
             log.add(entry);
             written += entry.length;
         }

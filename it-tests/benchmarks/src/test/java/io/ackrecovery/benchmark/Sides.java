@@ -170,6 +170,7 @@ final class Sides implements AutoCloseable {
             Workload workload = switch (benchmark) {
                 case ServerTakeover.NAME -> new ServerTakeover(cluster, options);
                 case SlowSmallTakeover.NAME -> new SlowSmallTakeover(cluster, options);
+                case SlowPeersTakeover.NAME -> new SlowPeersTakeover(cluster, options);
                 case "steady" -> new SteadyBenchmark(cluster, options);
                 case "long-replay" -> new LongReplayBenchmark(cluster, options);
                 case "takeover" -> new TakeoverBenchmark(cluster, options);

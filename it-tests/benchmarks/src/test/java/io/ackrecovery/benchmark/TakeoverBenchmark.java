@@ -25,7 +25,10 @@ final class TakeoverBenchmark implements Sides.Workload {
             "busy-small",
             "busy-large",
             ServerTakeover.NAME,
-            SlowSmallTakeover.NAME);
+            SlowSmallTakeover.NAME,
+            SlowPeersTakeover.NAME);
+    private static final List<String> WITH_OWN_SIDES =
+            List.of(ServerTakeover.NAME, SlowSmallTakeover.NAME, SlowPeersTakeover.NAME);
     private static final List<String> COUNTS = List.of("failed others", "refused", "quarantines");
     private static final int SUBSCRIPTIONS = 10;
     private static final int RECORDS = 400;
@@ -59,9 +62,8 @@ final class TakeoverBenchmark implements Sides.Workload {
             throw new IllegalArgumentException("--case must be some of " + CASES + ", not " + cases);
         }
         Findings findings = new Findings(options);
-        List<String> usual = cases.stream()
-                .filter(name -> !name.equals(ServerTakeover.NAME) && !name.equals(SlowSmallTakeover.NAME))
-                .toList();
+        List<String> usual =
+                cases.stream().filter(name -> !WITH_OWN_SIDES.contains(name)).toList();
         if (!usual.isEmpty()) {
             compare(usual, options, findings);
         }
@@ -70,6 +72,9 @@ final class TakeoverBenchmark implements Sides.Workload {
         }
         if (cases.contains(SlowSmallTakeover.NAME)) {
             SlowSmallTakeover.compare(options, findings);
+        }
+        if (cases.contains(SlowPeersTakeover.NAME)) {
+            SlowPeersTakeover.compare(options, findings);
         }
         findings.write();
     }
