@@ -68,10 +68,13 @@ final class BrokerServices {
     }
 
     /** Uses the broker's settings for TLS and authentication, and as few connections and threads as possible. */
-    private static CompletableFuture<BookKeeper> newClient(PulsarService broker, Map<String, Object> overrides) {
+    static CompletableFuture<BookKeeper> newClient(PulsarService broker, Map<String, Object> overrides) {
         Map<String, Object> properties = new HashMap<>(overrides);
         properties.put("numChannelsPerBookie", 1);
         properties.put("numWorkerThreads", 1);
+        properties.put("numIOThreads", 1);
+        // The client exists from the broker's start, and would spin on a core of its own while it is idle.
+        properties.put("enableBusyWait", false);
         return broker.getBookKeeperClientFactory()
                 .create(
                         broker.getConfiguration(),
