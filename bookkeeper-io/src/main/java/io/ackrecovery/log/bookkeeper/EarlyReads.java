@@ -36,8 +36,11 @@ import org.slf4j.LoggerFactory;
 public final class EarlyReads {
     private static final Logger LOG = LoggerFactory.getLogger(EarlyReads.class);
 
-    /** For a request in flight. A second one would double the load of a slow bookie, and would not be answered sooner. */
-    private static final Duration PATIENCE = Duration.ofMillis(500);
+    /**
+     * For a request in flight, which the windows hedge like any other. A second one would double the load of a slow bookie,
+     * and would not be answered sooner. Long, because a window that has had no answer yet cannot tell slow from hanging.
+     */
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     /** A bookie counts the headers and the digest of an entry towards the size of a batch. */
     private static final int HEADER_BYTES = 64;
@@ -232,13 +235,11 @@ public final class EarlyReads {
             close();
             return completedFuture(List.of());
         }
-        CompletableFuture<Boolean> ended = read.entries().handle((entries, failure) -> true);
-        if (!ended.isDone()) {
+        if (!read.entries().isDone()) {
             state.await(read);
             read.promote();
-            ended.completeOnTimeout(false, PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
         }
-        return ended.thenApply(any -> {
+        return whenEndedOrHanging(read).thenApply(any -> {
             List<LogEntry> entries = admit(
                     arrived(from, opened, maxEntries), maxBytes, state.claim().newRoom());
             if (entries.isEmpty()) {
@@ -246,6 +247,13 @@ public final class EarlyReads {
             }
             return entries;
         });
+    }
+
+    private static CompletableFuture<Void> whenEndedOrHanging(LedgerRead read) {
+        return read.entries()
+                .handle((entries, failure) -> true)
+                .completeOnTimeout(false, PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                .thenCompose(ended -> ended || !read.isQueued() ? completedFuture(null) : whenEndedOrHanging(read));
     }
 
     private synchronized Optional<Requested> requestOf(LogPosition entry, @Nullable LedgerMetadata opened) {

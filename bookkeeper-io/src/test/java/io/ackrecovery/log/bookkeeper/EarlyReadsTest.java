@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.client.LedgerHandle;
@@ -315,6 +316,30 @@ class EarlyReadsTest {
 
         assertThat(replay(early)).isEqualTo(written);
         assertReleased();
+    }
+
+    /** A new window takes any silence of half a second for a hang, so it does not call this read queued. */
+    @Test
+    void aSlowReadIsNotSentAgain() {
+        // With a second copy, the windows would hedge it.
+        List<LogPosition> written = logs.write(
+                name,
+                1,
+                20,
+                logs.config().setAckQuorumSize(1).setWriteQuorumSize(1).setEnsembleSize(1));
+        try (Writer owner = logs.writer(name)) {
+            CompletableFuture<Void> slow = reader.holdReads();
+            EarlyReads early = start();
+            await().until(() -> reader.requests() >= 20);
+            PendingAckLog log = over(owner, early);
+            CompletionStage<LogBatch> read = log.read(log.first(), 100, BYTES);
+            slow.completeOnTimeout(null, 2, TimeUnit.SECONDS);
+
+            assertThat(Answers.positions(Answers.of(read).entries())).isEqualTo(written);
+            Answers.of(log.close());
+        }
+        assertReleased();
+        assertThat(reader.requests()).isEqualTo(20);
     }
 
     @Test
