@@ -95,6 +95,8 @@ public record TopicLog(
 
     /** The same log, whose ledgers are now being listed. Call this only while the load waits for something else. */
     public TopicLog listAhead() {
+        // The store caches the list of cursors, for which the managed ledger would otherwise wait as it opens.
+        Stages.call(() -> broker.getPulsar().getLocalMetadataStore().getChildren("/managed-ledgers/" + name));
         CompletableFuture<Optional<Long>> last = Stages.call(this::ledgers)
                 .thenCompose(found -> found.orElseThrow().stored().ledgers(name))
                 .thenApply(all -> Optional.of(all.get(all.size() - 1).id()))
