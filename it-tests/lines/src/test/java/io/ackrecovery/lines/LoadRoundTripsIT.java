@@ -60,8 +60,8 @@ class LoadRoundTripsIT {
     }
 
     @Test
-    void aSubscriptionAddsOnlyItsChecks() {
-        assertAddsAtMost(3, ours.subscription(), stock.subscription());
+    void aSubscriptionAddsNone() {
+        assertAddsAtMost(0, ours.subscription(), stock.subscription());
     }
 
     @Test
