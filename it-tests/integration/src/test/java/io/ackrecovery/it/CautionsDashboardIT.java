@@ -138,7 +138,7 @@ class CautionsDashboardIT {
         browser.click("#consent");
         browser.click("#confirm-skip");
         Pause.until(() -> browser.text("#message").startsWith("Accepted"));
-        assertThat(cautions(browser.text("#details"))).isEqualTo(cautions);
+        assertThat(cautionsOfTheRecovery()).isEqualTo(cautions);
         Pause.until(() -> browser.text("#details-phase").contains("Recovered"));
         if (kind == LogKind.COORDINATOR) {
             assertDoubtsKeepTheirCautions();
@@ -164,7 +164,7 @@ class CautionsDashboardIT {
         browser.script(
                 "[...document.querySelectorAll('#scroll .row')].find((row) => row.innerText.includes('coordinator')).click()");
         Pause.until(() -> browser.text("#details-doubt").contains("Commit"));
-        assertThat(cautions(browser.text("#details"))).isEqualTo("CLIENTS_MAY_RUN");
+        assertThat(cautionsOfTheRecovery()).isEqualTo("CLIENTS_MAY_RUN");
 
         browser.click("#details-doubt li:last-child button");
         Pause.until(() -> !browser.text("#confirm-end:enabled").isEmpty());
@@ -266,6 +266,11 @@ class CautionsDashboardIT {
                         const steps = new Set([...document.querySelectorAll('%s .command')].map((each) => each.closest('ul')));
                         return [...steps].map((each) => new Set(each.innerText.match(/--transaction \\S+/g)).size)
                         """.formatted(section))).hasToString("[1,1]");
+    }
+
+    /** The dialog also has the cautions of its transactions. That of an earlier case has lost entries in its topic. */
+    private static String cautionsOfTheRecovery() {
+        return cautions(browser.text("#details").replace(Caution.CHECK_RESULTS.line(), ""));
     }
 
     private static String cautions(String text) {
