@@ -179,7 +179,7 @@ public final class EarlyReads {
             int count = reader.entriesPerRead(from, span.end() - from, EarlyPlan.MAX_ENTRIES, EarlyPlan.MAX_BYTES);
             // Twice the average, because a batch that is cut short makes the later ones useless.
             long each = span.ledger().bytes() / span.ledger().entries() + HEADER_BYTES;
-            int maxBytes = (int) (2 * count * each);
+            int maxBytes = (int) (2L * count * each);
             long cost = reader.cost(count, maxBytes);
             return account.roomInAdvance(cost, held()).map(room -> {
                 Request request = new Request(reader.read(from, count, maxBytes, false, room), room, cost);
