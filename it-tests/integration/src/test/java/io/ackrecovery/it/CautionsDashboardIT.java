@@ -92,7 +92,7 @@ class CautionsDashboardIT {
                             "commands",
                             ends.commands(),
                             "commandParts",
-                            Map.of("decisions", ends.decisions(), "previews", ends.previews()));
+                            Map.of("decisions", ends.decisions(), "previews", ends.previews(), "topics", topics));
                 })
                 .toList();
         open();
@@ -166,7 +166,7 @@ class CautionsDashboardIT {
         Pause.until(() -> browser.text("#details-doubt").contains("Commit"));
         assertThat(cautionsOfTheRecovery()).isEqualTo("CLIENTS_MAY_RUN");
 
-        browser.click("#details-doubt li:last-child button");
+        browser.click("#details-doubt .transaction:last-child .actions button");
         Pause.until(() -> !browser.text("#confirm-end:enabled").isEmpty());
         assertThat(cautions(browser.text("#transaction-dialog"))).isEqualTo("CLIENTS_MAY_RUN");
         browser.click("#confirm-end");
