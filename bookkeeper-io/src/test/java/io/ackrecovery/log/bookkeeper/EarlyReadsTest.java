@@ -31,6 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The logs are read entry by entry, so that the requests show each entry that is read twice. */
 class EarlyReadsTest {
@@ -107,6 +108,12 @@ class EarlyReadsTest {
             assertThat(isIdle()).as("windows are idle").isTrue();
             assertThat(reader.openLedgers()).as("open ledgers").isZero();
         });
+    }
+
+    private List<LogPosition> writeCopies(int copies) {
+        ManagedLedgerConfig config =
+                logs.config().setEnsembleSize(copies).setWriteQuorumSize(copies).setAckQuorumSize(copies);
+        return logs.write(name, 1, 20, config);
     }
 
     private void delete(long ledger) {
@@ -322,11 +329,7 @@ class EarlyReadsTest {
     @Test
     void aSlowReadIsNotSentAgain() {
         // With a second copy, the windows would hedge it.
-        List<LogPosition> written = logs.write(
-                name,
-                1,
-                20,
-                logs.config().setAckQuorumSize(1).setWriteQuorumSize(1).setEnsembleSize(1));
+        List<LogPosition> written = writeCopies(1);
         try (Writer owner = logs.writer(name)) {
             CompletableFuture<Void> slow = reader.holdReads();
             EarlyReads early = start();
@@ -342,9 +345,10 @@ class EarlyReadsTest {
         assertThat(reader.requests()).isEqualTo(20);
     }
 
-    @Test
-    void aHangingReadIsPassed() {
-        List<LogPosition> written = logs.write(name, 1, 20);
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aHangingReadIsPassed(int copies) {
+        List<LogPosition> written = writeCopies(copies);
         try (Writer owner = logs.writer(name)) {
             CompletableFuture<Void> hang = reader.holdReads();
             EarlyReads early = start();
