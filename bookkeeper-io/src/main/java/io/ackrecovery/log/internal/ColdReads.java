@@ -1,10 +1,13 @@
 package io.ackrecovery.log.internal;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.ackrecovery.log.internal.Pace.Speed;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.function.Predicate;
 
@@ -26,6 +29,9 @@ final class ColdReads {
     /** A log that has waited so long for late answers no longer counts, because the next log may get prompt ones. */
     private static final long MAX_LATE = SECONDS.toNanos(1);
 
+    /** A log that has had no read for so long in all no longer counts: it waits for its target, its open or memory. */
+    private static final long MAX_IDLE = MILLISECONDS.toNanos(500);
+
     /** After this time without a read, a log no longer counts, and its next read is cold. */
     private static final long MAX_PAUSE = SECONDS.toNanos(3);
 
@@ -36,6 +42,7 @@ final class ColdReads {
         final long at;
         long checkedAt;
         long lateNanos;
+        long idleNanos;
 
         Start(Turn turn, long now) {
             pace = turn.pace;
@@ -50,6 +57,9 @@ final class ColdReads {
 
     /** Weak, because a window does not learn that a log was closed. */
     private final Map<Priority, Long> sentAt = new WeakHashMap<>();
+
+    /** These never count again. Each of their reads can be cold, so together they could keep a younger log out for good. */
+    private final Set<Priority> idled = Collections.newSetFromMap(new WeakHashMap<>());
 
     /**
      * Only logs of a similar size count, so that short logs which keep coming cannot starve a long one.
@@ -91,7 +101,7 @@ final class ColdReads {
     void onSent(Turn turn, long now) {
         Priority log = turn.ticket.priority;
         if (applies(turn)) {
-            if (isCold(log, now)) {
+            if (isCold(log, now) && !idled.contains(log)) {
                 starts.put(log, new Start(turn, now));
             }
             sentAt.put(log, now);
@@ -107,10 +117,16 @@ final class ColdReads {
     void onTick(Predicate<Priority> isReading, long now) {
         starts.entrySet().removeIf(entry -> {
             Start start = entry.getValue();
-            if (start.pace.speed() != Speed.PROMPT && isReading.test(entry.getKey())) {
+            if (!isReading.test(entry.getKey())) {
+                start.idleNanos += now - start.checkedAt;
+            } else if (start.pace.speed() != Speed.PROMPT) {
                 start.lateNanos += now - start.checkedAt;
             }
             start.checkedAt = now;
+            if (start.idleNanos >= MAX_IDLE) {
+                idled.add(entry.getKey());
+                return true;
+            }
             return start.lateNanos >= MAX_LATE || now - start.at > MAX_TIME || isCold(entry.getKey(), now);
         });
     }

@@ -281,7 +281,7 @@ class ReadWindowsTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource({"answers are late, 100, 0, 1", "targets hang, 1, 3200, 3", "targets are slow, 1, 500, 10"})
+    @CsvSource({"answers are late, 100, 0, 1", "targets are slow, 1, 250, 0", "all is prompt, 10, 0, 10"})
     void logsWithSmallEntriesHoldUpTheNextOnlyForAWhile(String cause, int answerMillis, int applyMillis, int seconds) {
         List<Priority> earlier = logsWithSmallEntries();
         Ticket later = submitSmallEntries(windows.priority(false, LARGE_LOG_BYTES));
@@ -293,6 +293,24 @@ class ReadWindowsTest {
         }
 
         assertThat(Duration.ofNanos(time.nanos())).isBetween(ofSeconds(seconds), ofSeconds(seconds + 1));
+    }
+
+    @Test
+    void logsThatWaitForTheirTargetsHoldUpOthersOnlyOnce() {
+        List<Priority> earlier = logsWithSmallEntries();
+        Priority next = windows.priority(false, LARGE_LOG_BYTES);
+        Ticket waiting = submitSmallEntries(next);
+        time.advance(ofMillis(700));
+        assertThat(waiting.isUnsent()).isFalse();
+        answer("a", ofMillis(1), Result.COMPLETE);
+        windows.onLedgerEnded(next);
+
+        time.advance(ofSeconds(4));
+        earlier.forEach(this::submitSmallEntries);
+        answer("a", ofMillis(1), Result.COMPLETE);
+
+        Ticket later = submitSmallEntries(windows.priority(false, LARGE_LOG_BYTES));
+        assertThat(later.isUnsent()).isFalse();
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.bookkeeper.SizedLogs.Storage;
+import io.ackrecovery.simulation.time.EventLoop;
 import io.ackrecovery.store.replay.RecordHandler;
 import io.ackrecovery.supervisor.status.Outcome;
 import java.time.Duration;
@@ -55,9 +56,9 @@ class ReadOrderSimulationTest {
 
     enum Entries {
         /** Plain records, of which a bookie reads little ahead. */
-        TINY(20, 250, 1.1, 0),
-        SMALL(1_000, 2_500, 1.8, 200),
-        LARGE(20_000, 200_000, 1.5, 500);
+        TINY(20, 250, 1.1, 0, 0),
+        SMALL(1_000, 2_500, 1.8, 200, 50),
+        LARGE(20_000, 200_000, 1.5, 500, 500);
 
         final int least;
         final int most;
@@ -66,7 +67,10 @@ class ReadOrderSimulationTest {
         /** To try a log with larger entries costs a bookie's read-ahead, so the slow ones are found one after the other. */
         final Duration forEachSlowLog;
 
-        Entries(int least, int most, double maxReadPerServed, int millisForEachSlowLog) {
+        final Duration forEachSlowTarget;
+
+        Entries(int least, int most, double maxReadPerServed, int millisForEachSlowLog, int millisForEachSlowTarget) {
+            forEachSlowTarget = ofMillis(millisForEachSlowTarget);
             forEachSlowLog = ofMillis(millisForEachSlowLog);
             this.least = least;
             this.most = most;
@@ -83,6 +87,21 @@ class ReadOrderSimulationTest {
         THE_OTHERS_TURN_SLOW,
         /** It is as slow as the others until it has had an answer. */
         THE_LOG_HEALS
+    }
+
+    /** How long the targets of the other logs take for each batch. Their bookies answer promptly. */
+    enum Targets {
+        /** The pauses between the reads of a log are short. */
+        TRICKLING(ofMillis(300)),
+        /** After each pause, the next read of a log is cold again. */
+        SLOW(Duration.ofSeconds(4)),
+        BLOCKED(LIMIT);
+
+        final Duration perBatch;
+
+        Targets(Duration perBatch) {
+            this.perBatch = perBatch;
+        }
     }
 
     /** How the bookies answer all logs. */
@@ -117,6 +136,10 @@ class ReadOrderSimulationTest {
 
     static Stream<Arguments> changes() {
         return cells(Change.values());
+    }
+
+    static Stream<Arguments> targets() {
+        return cells(Targets.values());
     }
 
     static Stream<Arguments> bookies() {
@@ -158,14 +181,37 @@ class ReadOrderSimulationTest {
                 0, Shape.of(bytes, entryBytes, MAX_ENTRIES), new SlowLogs(count, slow, ofMillis(millis)), change, ZERO);
     }
 
+    @ParameterizedTest(name = "-Dsimulation.seed={0}: {1}, {2}")
+    @MethodSource("targets")
+    void aHealthyLogDoesNotWaitForTheTargetsOfOthers(long seed, Entries entries, Targets targets) {
+        SplittableRandom random = random(seed, entries, targets);
+        int entryBytes = (int) draw(random, entries.least, entries.most);
+        Shape shape = Shape.of(draw(random, MAX_BYTES / 10.0, MAX_BYTES), entryBytes, MAX_ENTRIES);
+        int count = (int) draw(random, 24, PERMITS);
+        Duration bound = boundOf(seed, shape, entries.forEachSlowTarget.multipliedBy(count));
+
+        try (Run run = new Run(seed)) {
+            for (int other = 0; other < count; other++) {
+                run.begin(shape, ZERO, targets.perBatch);
+            }
+            run.pass(ofMillis(10));
+            Duration took = run.timeOf(run.begin(shape, ZERO), bound, () -> {});
+
+            assertThat(took).as("beside %d of %s", count, shape).isLessThan(bound);
+        }
+    }
+
+    private static Duration boundOf(long seed, Shape healthy, Duration forSlowLogs) {
+        try (Run run = new Run(seed)) {
+            Duration alone = run.timeOf(run.begin(healthy, ZERO), LIMIT, () -> {});
+            return alone.multipliedBy(2).plusSeconds(2).plus(forSlowLogs);
+        }
+    }
+
     private static void assertDoesNotWait(
             long seed, Shape healthy, SlowLogs slow, Change change, Duration forEachSlowLog) {
         Duration delay = slow.delay();
-        Duration alone;
-        try (Run run = new Run(seed)) {
-            alone = run.timeOf(run.begin(healthy, ZERO), LIMIT, () -> {});
-        }
-        Duration bound = alone.multipliedBy(2).plusSeconds(2).plus(forEachSlowLog.multipliedBy(slow.count()));
+        Duration bound = boundOf(seed, healthy, forEachSlowLog.multipliedBy(slow.count()));
 
         try (Run run = new Run(seed)) {
             List<String> others =
@@ -231,7 +277,25 @@ class ReadOrderSimulationTest {
         return Math.exp(random.nextDouble(Math.log(least), Math.log(most)));
     }
 
-    private static final class Run implements RecordHandler<LogEntry>, AutoCloseable {
+    private record Target(EventLoop loop, Duration perBatch) implements RecordHandler<LogEntry> {
+        @Override
+        public Decoder<LogEntry> decoder() {
+            return entry -> entry;
+        }
+
+        @Override
+        public CompletionStage<Void> apply(List<LogEntry> entries) {
+            CompletableFuture<Void> applied = new CompletableFuture<>();
+            if (perBatch.isZero()) {
+                applied.complete(null);
+            } else {
+                loop.after(perBatch.toNanos(), () -> applied.complete(null));
+            }
+            return applied;
+        }
+    }
+
+    private static final class Run implements AutoCloseable {
         final SizedNode node;
         final BookieModel bookies = new BookieModel();
         private final Map<Shape, int[]> sizes = new HashMap<>();
@@ -247,13 +311,17 @@ class ReadOrderSimulationTest {
         }
 
         String begin(Shape shape, Duration delay) {
+            return begin(shape, delay, ZERO);
+        }
+
+        String begin(Shape shape, Duration delay, Duration perBatch) {
             int[] entries = sizes.computeIfAbsent(shape, first -> {
                 int[] equal = new int[shape.entries()];
                 Arrays.fill(equal, shape.entryBytes());
                 return equal;
             });
             String log = node.logs.add(Storage.BOOKIES, entries, delay);
-            node.recover(log, this);
+            node.recover(log, new Target(node.loop, perBatch));
             return log;
         }
 
@@ -283,16 +351,6 @@ class ReadOrderSimulationTest {
             CompletableFuture<Void> passed = new CompletableFuture<>();
             node.loop.after(time.toNanos(), () -> passed.complete(null));
             node.runUntil(passed::isDone, time, () -> {});
-        }
-
-        @Override
-        public Decoder<LogEntry> decoder() {
-            return entry -> entry;
-        }
-
-        @Override
-        public CompletionStage<Void> apply(List<LogEntry> entries) {
-            return CompletableFuture.completedFuture(null);
         }
 
         @Override
