@@ -28,9 +28,11 @@ record LaterRecovery(LogRecovery whole, LogPosition applied) implements LogRecov
         return whole.approvedIfLost();
     }
 
+    /** The factory asks {@link #whole}. Any other caller would replay the log from its beginning. */
     @Override
     public RecordHandler<?> records(StoreSettings settings) {
-        return whole.records(settings);
+        throw new IllegalStateException(
+                "log " + logName() + ": a request with a position cannot be wrapped; call after() last");
     }
 
     @Override

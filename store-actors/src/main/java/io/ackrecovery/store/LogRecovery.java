@@ -29,6 +29,7 @@ public interface LogRecovery extends OwnDeadlines {
     /**
      * The same request for only the entries after this one. Earlier ones are not read. A log that begins later is replayed from
      * its beginning. The recovery stops if the log ends before this position, or if it lists its ledger and that is lost.
+     * Call this last: a request that wraps the result stops its recovery.
      *
      * @param applied the last entry that the program has applied; {@link LogPosition#EARLIEST} if there is none
      */
@@ -59,30 +60,23 @@ public interface LogRecovery extends OwnDeadlines {
      * PendingAckFailurePolicy} has a verdict for each failure that they report.
      */
     static <R extends LogRecovery> RecoveryFactory<R> factory(PendingAckLogs logs, StoreSettings settings) {
-        return (id, request, supervisor) -> LogReplay.create(
-                id,
-                request.logName(),
-                request.approved(),
-                request.approvedIfLost(),
-                skip -> noteSkip(request, skip),
-                request.records(settings),
-                logsOf(request, logs),
-                settings,
-                supervisor);
-    }
-
-    private static void noteSkip(LogRecovery request, ApprovedGaps skip) {
-        if (request instanceof LaterRecovery later) {
-            noteSkip(later.whole(), skip);
-        } else if (request instanceof OwnLogRecovery own) {
-            own.onSkipped(skip);
-        }
-    }
-
-    private static PendingAckLogs logsOf(LogRecovery request, PendingAckLogs logs) {
-        if (request instanceof LaterRecovery later) {
-            return new LogsAfter(logsOf(later.whole(), logs), later.applied());
-        }
-        return request instanceof OwnLogRecovery own ? own.withSkips(logs) : logs;
+        return (id, request, supervisor) -> {
+            LogRecovery whole = request instanceof LaterRecovery later ? later.whole() : request;
+            PendingAckLogs all = whole instanceof OwnLogRecovery own ? own.withSkips(logs) : logs;
+            return LogReplay.create(
+                    id,
+                    whole.logName(),
+                    whole.approved(),
+                    whole.approvedIfLost(),
+                    skip -> {
+                        if (whole instanceof OwnLogRecovery own) {
+                            own.onSkipped(skip);
+                        }
+                    },
+                    whole.records(settings),
+                    request instanceof LaterRecovery later ? new LogsAfter(all, later.applied()) : all,
+                    settings,
+                    supervisor);
+        };
     }
 }

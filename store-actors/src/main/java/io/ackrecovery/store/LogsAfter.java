@@ -43,8 +43,11 @@ record LogsAfter(PendingAckLogs logs, LogPosition applied) implements PendingAck
                     : Optional.of(new LedgerLost(
                             message, new LogGap(applied.next(), ledger.resumeAt(), LogGap.UNKNOWN), null));
         }
+        boolean wasLost = abandoned.contains(applied.ledgerId())
+                || log.missingLedgers().contains(applied.ledgerId())
+                || log.approved().ledgers().contains(applied.ledgerId());
         // Entries that are appended up to that position would never be applied.
-        return applied.isAfter(log.end()) && !log.end().equals(LogPosition.EARLIEST)
+        return applied.isAfter(log.end()) && !log.end().equals(LogPosition.EARLIEST) && !wasLost
                 ? Optional.of(new LogRefused(
                         "log " + log.name() + ": cannot start after " + applied + ": the log ends at " + log.end()
                                 + "; check that the position is of this log, and that no ledger is left out",
@@ -91,9 +94,8 @@ record LogsAfter(PendingAckLogs logs, LogPosition applied) implements PendingAck
 
         @Override
         public List<LogGap> givenUp() {
-            LogPosition first = first();
             return log.givenUp().stream()
-                    .filter(gap -> gap.resumeAt().isAfter(first))
+                    .filter(gap -> gap.resumeAt().isAfter(applied.next()))
                     .toList();
         }
 

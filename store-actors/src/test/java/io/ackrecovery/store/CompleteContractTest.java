@@ -25,6 +25,7 @@ import io.ackrecovery.log.bookkeeper.ReadSettings;
 import io.ackrecovery.log.embedded.EmbeddedBookKeeper;
 import io.ackrecovery.log.memory.InMemoryLogs;
 import io.ackrecovery.store.replay.RecordHandler;
+import io.ackrecovery.store.replay.StoreSettings;
 import io.ackrecovery.supervisor.status.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -359,6 +360,35 @@ class CompleteContractTest {
             assertThat(Answers.of(service.skip(stopped))).isInstanceOf(Outcome.Partial.class);
             assertThat(run.applied).isEqualTo(run.written.subList(PER_LEDGER - 3, run.written.size()));
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"OWNED", "APPLICATION", "AFTER_CURSOR"})
+    void aLostLastLedgerWithThePositionCanBeSkipped(Kind kind) throws Exception {
+        Run run = new Run(kind);
+        run.after = ((ContractLog.Managed) run.log).endWithOneEntry();
+        run.log.lose(run.after.ledgerId());
+
+        assertThat(run.recover(true)).isInstanceOf(Outcome.Partial.class);
+        assertThat(run.applied).isEmpty();
+    }
+
+    @Test
+    void aRequestThatWrapsOneWithAPositionAppliesNothing() throws Exception {
+        record Wrapper(String logName, ApprovedGaps approved, LogRecovery request) implements LogRecovery {
+            @Override
+            public RecordHandler<?> records(StoreSettings settings) {
+                return request.records(settings);
+            }
+        }
+        Run run = new Run(Kind.IN_MEMORY);
+        LogRecovery later = LogRecovery.of(run.name, run).after(run.written.get(3));
+
+        assertThat(Answers.of(service.recoverStoppingAtLoss(run.name, new Wrapper(run.name, later.approved(), later))))
+                .isInstanceOfSatisfying(
+                        Outcome.Stopped.class,
+                        stopped -> assertThat(stopped.cause()).hasMessageContaining("call after() last"));
+        assertThat(run.applied).isEmpty();
     }
 
     @ParameterizedTest

@@ -124,6 +124,14 @@ interface ContractLog {
             });
         }
 
+        /** Closes the log with one entry in its last ledger. */
+        LogPosition endWithOneEntry() throws Exception {
+            ManagedLedger ledger = cursor(writer).getManagedLedger();
+            Position added = ledger.addEntry(new byte[1]);
+            ledger.close();
+            return new LogPosition(added.getLedgerId(), added.getEntryId());
+        }
+
         /** Deletes one entry, and stores the cursor. */
         void delete(LogPosition entry) throws Exception {
             ManagedCursor cursor = cursor(writer);
