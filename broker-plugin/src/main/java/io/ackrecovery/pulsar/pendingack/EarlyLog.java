@@ -12,7 +12,6 @@ import io.ackrecovery.pulsar.logs.EarlyOpen;
 import io.ackrecovery.pulsar.logs.FoundLogs.Found;
 import io.ackrecovery.pulsar.logs.LoadRequest;
 import io.ackrecovery.pulsar.logs.LoadRequest.OpenLog;
-import io.ackrecovery.pulsar.logs.LogCloser;
 import io.ackrecovery.pulsar.logs.OwnerCalls;
 import io.ackrecovery.pulsar.logs.SubscriptionName;
 import io.ackrecovery.pulsar.logs.TopicLog;
@@ -25,6 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
+import org.apache.pulsar.broker.service.BrokerService;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,7 +69,11 @@ final class EarlyLog implements EarlyOpen {
         return log.name();
     }
 
-    /** Reserves the log for this object, and not for a later one of its name. Returns what it need not look up again. */
+    String topic() {
+        return name.topic();
+    }
+
+    /** A later object of this name gets the log only while it is being opened. Returns what it need not look up again. */
     Optional<Found> keepFor(LiveSubscription constructed) {
         subscription = constructed;
         return Optional.ofNullable(existing).filter(any -> !isGivenUp).map(found -> new Found(found, true));
@@ -77,6 +81,8 @@ final class EarlyLog implements EarlyOpen {
 
     @Override
     public CompletionStage<Void> start() {
+        boolean hasPermit = !isGivenUp && permits.take(this, recovery);
+        // After the permit, because another thread can give up at any time.
         Future<?> unused = opened.whenComplete((parts, failure) -> {
             permits.release(this);
             if (failure != null) {
@@ -84,8 +90,7 @@ final class EarlyLog implements EarlyOpen {
                 ended.complete(null);
             }
         });
-        Stages.forward(
-                !isGivenUp && permits.take(this, recovery) ? calls.call(this::open) : declined("no permit"), opened);
+        Stages.forward(hasPermit ? calls.call(this::open) : declined("no permit"), opened);
         return whenEnded();
     }
 
@@ -115,12 +120,26 @@ final class EarlyLog implements EarlyOpen {
     }
 
     private CompletableFuture<LogParts> openIfStored(TopicLog found, long last) {
+        // The managed ledger keeps its interceptor, which must not keep this object.
+        BrokerService broker = log.broker();
+        String topic = topic();
         return found.logs(
                         recovery.batches(),
                         log::configOfTopic,
-                        config -> LogClaims.claim(name, config),
+                        config -> LogClaims.claimIf(() -> confirmServed(broker, topic), name, config),
                         (logs, client) -> openIfSound(logs, client, found, last))
                 .thenCompose(parts -> parts.orElseGet(() -> declined("it is not in BookKeeper")));
+    }
+
+    /**
+     * No unload waits for an early open, so it must not write once the topic has left. Being given up is no reason: a later
+     * load or a deletion may share the open, and would fail with it.
+     */
+    private static CompletableFuture<Void> confirmServed(BrokerService broker, String topic) {
+        return broker.checkTopicNsOwnership(topic)
+                .thenCompose(owned -> broker.getTopics().containsKey(topic)
+                        ? completedFuture(null)
+                        : declined("its topic has closed"));
     }
 
     /** If the last ledger is missing, counting it as lost ends the check at once. The load finds out what it means. */
@@ -187,10 +206,7 @@ final class EarlyLog implements EarlyOpen {
             }
             isClosing = true;
         }
-        Future<?> unused = new LogCloser(
-                        parts, calls, recovery.settings().store().closeTimeout())
-                .close(() -> completedFuture(null))
-                .whenComplete((none, never) -> ended.complete(null));
+        Future<?> unused = calls.run(parts::discard).whenComplete((none, logged) -> ended.complete(null));
     }
 
     @Override
@@ -204,12 +220,16 @@ final class EarlyLog implements EarlyOpen {
         return ended.thenCompose(closed -> declined("it was opened for another load"));
     }
 
-    /** A load whose own lookups were faster does not wait for these. */
+    /**
+     * A load whose own lookups were faster does not wait for these. A later subscription would share an open in flight
+     * anyway, but does not take a log that has been open since before its time.
+     */
     private synchronized boolean makeHeir(SubscriptionLoadRequest load) {
-        if (isClosing
-                || existing == null
-                || (isGivenUp && !isOpening)
-                || !load.subscription().equals(subscription)) {
+        boolean isEntitled = load.subscription().equals(subscription)
+                || (isOpening
+                        && !opened.isDone()
+                        && name.equals(SubscriptionName.of(load.subscription().subscription())));
+        if (!isEntitled || heir != null || isClosing || existing == null || (isGivenUp && !isOpening)) {
             return false;
         }
         heir = load;

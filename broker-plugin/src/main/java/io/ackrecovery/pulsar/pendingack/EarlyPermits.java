@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.pendingack;
 import io.ackrecovery.pulsar.runtime.BrokerSupervision;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,7 +18,7 @@ final class EarlyPermits {
     /** Guarded by this object. */
     private final Set<EarlyLog> opening = new HashSet<>();
 
-    /** By log, from the permit until the early open has ended. */
+    /** By log, from the permit until the early open has ended. Outlasts the actor system. */
     private final Map<String, EarlyLog> started = new ConcurrentHashMap<>();
 
     synchronized boolean hasFree(BrokerSupervision recovery) {
@@ -26,7 +27,7 @@ final class EarlyPermits {
     }
 
     synchronized boolean take(EarlyLog early, BrokerSupervision recovery) {
-        if (!hasFree(recovery)) {
+        if (!hasFree(recovery) || of(early.log()).isPresent()) {
             return false;
         }
         opening.add(early);
@@ -38,6 +39,16 @@ final class EarlyPermits {
     /** Can be repeated. */
     synchronized void release(EarlyLog early) {
         opening.remove(early);
+    }
+
+    /** The early open that has this log now. */
+    Optional<EarlyLog> of(String log) {
+        return Optional.ofNullable(started.get(log))
+                .filter(early -> !early.whenEnded().isDone());
+    }
+
+    void giveUpLogsOf(String topic) {
+        started.values().stream().filter(early -> early.topic().equals(topic)).forEach(EarlyLog::giveUp);
     }
 
     /** For Pulsar's own store, which does not wait for the log's actor, and would share the managed ledger. */

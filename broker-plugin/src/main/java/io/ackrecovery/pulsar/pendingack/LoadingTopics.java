@@ -78,6 +78,9 @@ final class LoadingTopics implements TopicEventsListener {
             BrokerSupervisions.running(broker.getPulsar())
                     .filter(recovery -> opensEarly(topic, recovery))
                     .ifPresent(recovery -> begin(topic, recovery));
+        } else if (event == TopicEvent.UNLOAD && stage == EventStage.BEFORE) {
+            // Not at the next check: a broker that shuts down would close the log with a write.
+            permits.giveUpLogsOf(topic);
         } else if (event == TopicEvent.LOAD || event == TopicEvent.DELETE) {
             TopicLoad load = loads.remove(topic);
             boolean hadLogs = load != null && load.end();
@@ -153,6 +156,11 @@ final class LoadingTopics implements TopicEventsListener {
         return Optional.ofNullable(loads.get(live.topic().getName()))
                 .flatMap(load -> load.take(live.subscription().getName()))
                 .flatMap(early -> early.keepFor(live));
+    }
+
+    /** See {@link EarlyPermits#of}. */
+    Optional<EarlyLog> earlyOpenOf(String log) {
+        return permits.of(log);
     }
 
     /** Completes when no early open has this log. */

@@ -135,7 +135,13 @@ record LogClaims(PulsarService broker, BrokerSupervision recovery) {
     /** Lets the log's next opening store the claim, if another subscription can have its name. */
     static void claim(SubscriptionName name, ManagedLedgerConfig ofLog) {
         if (!name.withSameLog().isEmpty()) {
-            ofLog.setManagedLedgerInterceptor(new ClaimOnOpen(name.topic()));
+            claimIf(() -> CompletableFuture.completedFuture(null), name, ofLog);
         }
+    }
+
+    /** Like {@link #claim}, for an opening that can still be ended before its first write. */
+    static void claimIf(Supplier<CompletableFuture<Void>> mayWrite, SubscriptionName name, ManagedLedgerConfig ofLog) {
+        Optional<String> topic = name.withSameLog().isEmpty() ? Optional.empty() : Optional.of(name.topic());
+        ofLog.setManagedLedgerInterceptor(new ClaimOnOpen(topic, mayWrite));
     }
 }

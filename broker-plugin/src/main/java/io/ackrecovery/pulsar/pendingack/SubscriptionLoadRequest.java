@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.pendingack;
 
 import io.ackrecovery.log.ApprovedGaps;
+import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.Stages;
@@ -25,6 +26,7 @@ import io.ackrecovery.pulsar.runtime.BrokerSettings;
 import io.ackrecovery.pulsar.runtime.BrokerSupervision;
 import io.ackrecovery.store.LogRecovery;
 import io.ackrecovery.store.PendingAckRecovery;
+import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.policy.Ticker;
 import java.time.Duration;
 import java.util.Optional;
@@ -143,14 +145,28 @@ final class SubscriptionLoadRequest implements LoadRequest {
                 recovery.batches(),
                 ofTopic,
                 config -> LogClaims.claim(SubscriptionName.of(subscription.subscription()), config),
-                (logs, client) -> abandoned -> logs.openParts(
-                                log(),
-                                abandoned,
-                                approved.ledgers(),
-                                found.likelyLastLedger(),
-                                last -> recoverEnd(client, last),
-                                this::awaitsLog)
-                        .thenApply(this::asOpenLog));
+                (logs, client) -> abandoned -> inheritEarlyOpen()
+                        .orElseGet(() -> logs.openParts(
+                                        log(),
+                                        abandoned,
+                                        approved.ledgers(),
+                                        found.likelyLastLedger(),
+                                        last -> recoverEnd(client, last),
+                                        this::awaitsLog)
+                                .thenApply(this::asOpenLog)));
+    }
+
+    /**
+     * An early open that the log's actor has not handed on, as after a restart, would share the managed ledger with this
+     * load and then close it.
+     */
+    private Optional<CompletionStage<OpenLog>> inheritEarlyOpen() {
+        return LoadingTopics.of(subscription.brokerService())
+                .earlyOpenOf(log())
+                .map(early -> early.handTo(this)
+                        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(new LogUnavailable(
+                                "log " + log() + ": cannot open: its early open has ended: " + Causes.text(failure),
+                                null))));
     }
 
     OpenLog asOpenLog(LogParts parts) {

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.ForeignOwner;
+import io.ackrecovery.it.support.LogLines;
 import io.ackrecovery.it.support.Pause;
+import io.ackrecovery.it.support.PluginActors;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SharedCluster;
 import io.ackrecovery.it.support.TransactionClient;
@@ -19,12 +21,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.mledger.ManagedLedger;
+import org.apache.pulsar.broker.namespace.NamespaceService;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckMetadataEntry;
 import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckOp;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.CommandAck.AckType;
+import org.apache.pulsar.common.naming.NamespaceBundle;
+import org.apache.pulsar.common.naming.TopicName;
 import org.apache.pulsar.metadata.api.MetadataStoreException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -108,16 +113,133 @@ class EarlyOpenIT {
         }
     }
 
-    @Test
-    void theLoadAfterAFailedOneWaitsUntilTheEarlyLogHasClosed() throws Exception {
-        try (HeldLoad load = held(Step.OPENING)) {
+    @ParameterizedTest
+    @EnumSource(names = {"RECOVERY", "OPENING"})
+    void theLoadAfterAFailedOneTakesOverAnOpenInFlight(Step step) throws Exception {
+        try (HeldLoad load = held(step)) {
             load.failTopic(new MetadataStoreException("connection lost"));
             load.beginTopic().finishTopic();
             load.settle();
             load.releaseLog();
 
             load.assertServed();
-            assertThat(load.opens()).isEqualTo(2);
+            assertThat(load.opens()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aGivenUpOpenDoesNotCloseTheLogOfALaterAttempt(BrokerCluster cluster) throws Exception {
+        String namespace = "public/early-attempts";
+        try (RunningBroker hasty = cluster.runOwnerOf(
+                        namespace, conf -> conf.getProperties().put("ackRecoveryStoreOpenTimeout", "4s"));
+                HeldLoad load = HeldLoad.prepare(hasty, namespace).begin(Step.OPENING)) {
+            load.failTopic(new MetadataStoreException("connection lost"));
+            int listings = load.listings();
+            load.beginTopic().finishTopic();
+            Pause.until(() -> load.listings() > listings);
+            load.settle().releaseLog();
+
+            load.assertServed();
+            assertThat(load.opens()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aGivenUpOpenDoesNotCloseTheLogOfALoadAfterARestart() throws Exception {
+        try (HeldLoad load = held(Step.OPENING);
+                LogLines lines = new LogLines()) {
+            PluginActors.of(broker).runOutOfMemory();
+            Pause.until(() -> lines.all().stream().anyMatch(line -> line.contains("Ack Recovery is active")));
+            load.finishTopic();
+            load.settle().settle().releaseLog();
+
+            load.assertServed();
+            assertThat(load.opens()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aLateEndLeavesTheNextOwnerAlone(BrokerCluster cluster) throws Exception {
+        try (RunningBroker next = cluster.runOwnerOf("public/early-next", conf -> {})) {
+            for (Step step : List.of(Step.OPENING, Step.RECOVERY)) {
+                try (HeldLoad load = held(step)) {
+                    load.failTopic(new MetadataStoreException("connection lost"));
+                    move(load.topic(), broker, next);
+                    try {
+                        assertLeftAlone(load, step, next);
+                    } finally {
+                        move(load.topic(), next, broker);
+                    }
+                }
+            }
+        }
+    }
+
+    private static void assertLeftAlone(HeldLoad load, Step step, RunningBroker next) throws Exception {
+        try (Consumer<Integer> consumer = next.client().subscribe(load.topic())) {
+            List<Long> versions = load.versions(next);
+            load.releaseLog();
+            load.awaitClosed();
+
+            assertThat(load.settle().versions(next)).as("after %s", step).isEqualTo(versions);
+            assertThat(load.opens()).as("after %s", step).isEqualTo(step.hasFenced() ? 1 : 0);
+            var transaction = next.client().begin();
+            TransactionClient.ack(consumer, transaction, 1);
+            TransactionClient.commit(transaction);
+            TransactionClient.commit(load.transaction());
+        }
+        next.unload(load.topic());
+        try (Consumer<Integer> consumer = next.client().subscribe(load.topic())) {
+            assertThat(next.client().deliveredBeforeNext(consumer)).isEmpty();
+        }
+    }
+
+    private static void move(String topic, RunningBroker from, RunningBroker to) throws Exception {
+        NamespaceService namespaces = from.broker().getNamespaceService();
+        NamespaceBundle bundle = namespaces.getBundle(TopicName.get(topic));
+        namespaces.unloadNamespaceBundle(bundle).get();
+        to.broker()
+                .getNamespaceService()
+                .getOwnershipCache()
+                .tryAcquiringOwnership(bundle)
+                .get();
+    }
+
+    @Test
+    void anUnusedLogIsClosedWithoutAWriteAndLeavesNoOpenLedger() throws Exception {
+        try (HeldLoad load = held(Step.OPEN)) {
+            long created = broker.broker()
+                    .getDefaultManagedLedgerFactory()
+                    .getManagedLedgers()
+                    .get(load.log())
+                    .getLedgersInfo()
+                    .lastKey();
+            List<Long> versions = load.versions(broker);
+            load.failTopic(new MetadataStoreException("connection lost"));
+            load.awaitClosed();
+
+            Pause.until(() -> broker.broker()
+                    .getBookKeeperClient()
+                    .getLedgerMetadata(created)
+                    .join()
+                    .isClosed());
+            assertThat(load.settle().versions(broker)).isEqualTo(versions);
+            load.assertServed();
+        }
+    }
+
+    @Test
+    void anOpenInFlightCreatesNoLedgerOnceItsBundleIsBeingUnloaded() throws Exception {
+        try (HeldLoad load = held(Step.RECOVERY)) {
+            broker.setBundleActive(load.topic(), false);
+            try {
+                load.releaseLog();
+                assertThat(load.settle().opens()).isZero();
+            } finally {
+                broker.setBundleActive(load.topic(), true);
+            }
+            load.finishTopic();
+            load.assertServed();
         }
     }
 

@@ -10,13 +10,17 @@ import io.ackrecovery.it.support.SubscriptionLogs;
 import io.ackrecovery.it.support.TransactionClient;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.pulsar.broker.service.Topic;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
+import org.apache.pulsar.broker.transaction.pendingack.impl.MLPendingAckStore;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.Transaction;
@@ -34,6 +38,8 @@ final class HeldLoad implements AutoCloseable {
         LOOKUP,
         /** For the check of the last ledger. */
         CHECK,
+        /** For Pulsar, which has read the list and now recovers the last ledger. */
+        RECOVERY,
         /** For Pulsar, which has created a ledger and now reads the cursor. */
         OPENING,
         /** For the subscription. */
@@ -75,6 +81,7 @@ final class HeldLoad implements AutoCloseable {
     private final long lastLedger;
     private final long earlierOpens;
     private final MetadataReads reads;
+    private final AtomicInteger listings = new AtomicInteger();
     private volatile Hold ofTopic = new Hold(path -> false);
     private volatile Hold ofLog = new Hold(path -> false);
     private CompletableFuture<Optional<Topic>> loading;
@@ -92,7 +99,12 @@ final class HeldLoad implements AutoCloseable {
         broker.unload(topic);
         earlierOpens = broker.tap().createdForEntries(log());
         reads = MetadataReads.of(broker.broker());
-        reads.gate(path -> Optional.ofNullable(ofTopic.of(path)).orElseGet(() -> ofLog.of(path)));
+        reads.gate(path -> {
+            if (path.equals(ROOT + log())) {
+                listings.incrementAndGet();
+            }
+            return Optional.ofNullable(ofTopic.of(path)).orElseGet(() -> ofLog.of(path));
+        });
     }
 
     static HeldLoad prepare(RunningBroker broker, String namespace) throws Exception {
@@ -132,19 +144,38 @@ final class HeldLoad implements AutoCloseable {
         return broker.tap().createdForEntries(log()) - earlierOpens;
     }
 
+    /** How often the broker has asked for the log's list of ledgers. An open asks up to three times. */
+    int listings() {
+        return listings.get();
+    }
+
+    /** Of the log's node and its cursor's, read by a broker that does not hold them. */
+    List<Long> versions(RunningBroker reader) {
+        return Stream.of(ROOT + log(), ROOT + log() + "/" + MLPendingAckStore.getTransactionPendingAckStoreCursorName())
+                .map(path -> reader.broker().getLocalMetadataStore().get(path).join())
+                .map(node -> node.orElseThrow().getStat().getVersion())
+                .toList();
+    }
+
     private static String pathOf(String topic) {
         return ROOT + TopicName.get(topic).getPersistenceNamingEncoding();
     }
 
     /** Returns when the topic waits for its cursor, and the log has reached the step. */
     HeldLoad begin(Step step) {
+        int earlier = listings();
         ofLog = new Hold(
                 switch (step) {
                     case LOOKUP -> (pathOf(namesakeTopic) + "/" + namesakeSubscription())::equals;
                     case CHECK -> nth(2, ROOT + log());
+                    case RECOVERY -> path -> path.equals("ledger " + lastLedger) && listings() >= earlier + 3;
                     case OPENING -> path -> path.startsWith(ROOT + log() + "/");
                     case OPEN -> path -> false;
                 });
+        if (step == Step.RECOVERY) {
+            CompletableFuture<Void> open = CompletableFuture.completedFuture(null);
+            broker.tap().gate(ledger -> open, ledger -> Objects.requireNonNullElse(ofLog.of("ledger " + ledger), open));
+        }
         beginTopic();
         Pause.until(() -> step == Step.OPEN ? isOpen() : ofLog.isReached && (opens() > 0) == step.hasFenced());
         return this;
