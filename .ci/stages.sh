@@ -25,7 +25,7 @@ version_set+=,ClusterPortIT,FailedDeletionIT,FailedReadsIT,LostAnswerReplication
 version_set+=,EarlyTerminationIT,FencedTopicIT,FreshStartIT,GivenUpEndIT,LostAnswersIT,RemediesIT,UnservedTopicIT
 version_set+=,CommittedInputsIT,LeftoversIT,DeletedClusterIT,WayOutIT,GapTimesIT
 version_set+=,BlockedConsumersIT,OwnMetadataIT,RightsIT,StockCoordinatorIT
-version_set+=,EarlyOpenIT,CrashedPipelineIT,SnapshotGapsIT,TopicSkipIT,LoadRoundTripsIT
+version_set+=,CrashedPipelineIT,SnapshotGapsIT,TopicSkipIT,LoadRoundTripsIT
 
 source .ci/passes.sh
 

@@ -84,7 +84,7 @@ class LinkCheckTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             broker/service/persistent/PersistentTopic | getShadowSourceTopic      | diagnose
-            broker/service/BrokerService              | removeTopicEventListener  | watch diagnose
+            broker/service/BrokerService              | addTopicEventListener     | watch diagnose
             broker/TransactionMetadataStoreService    | addProducedPartitionToTxn | check diagnose repair
             common/naming/SystemTopicNames            | isTransactionCoordinatorAssign | repair
             broker/authorization/AuthorizationService | isProxyRole               | admin

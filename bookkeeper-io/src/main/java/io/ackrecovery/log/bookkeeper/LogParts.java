@@ -5,7 +5,6 @@ import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import org.apache.bookkeeper.client.api.BookKeeper;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.ManagedLedger;
@@ -58,28 +57,6 @@ public record LogParts(
         return cursor != null && cursor.isClosed()
                 ? Optional.of(new CursorAlreadyClosedException("the cursor is closed"))
                 : Optional.empty();
-    }
-
-    /**
-     * Closes a log that nobody has used, without a write to its node or its cursor's: another owner may have them by now.
-     * Takes the lock of the managed ledger. Its empty ledger is closed in the background, or else by the next open.
-     */
-    public void discard() {
-        early.close();
-        ManagedLedgerImpl log = (ManagedLedgerImpl) managedLedger;
-        boolean wasOpen;
-        synchronized (log) {
-            // A deletion has a fence of its own, and would fail on this one.
-            wasOpen = closedReason().isEmpty();
-            if (wasOpen) {
-                log.setFenced();
-            }
-        }
-        Future<?> unused = Callbacks.close(log);
-        if (wasOpen) {
-            unused = new LedgerOpener(client, log.getConfig(), batches)
-                    .recoverEntryCount(log.getLedgersInfo().lastKey());
-        }
     }
 
     /** Fails with the {@link #closedReason}. */

@@ -24,7 +24,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * The actor of one log in this broker. It serves one {@link LoadRequest} at a time, and does not open the log again until the
  * previous close has completed or timed out.
  *
- * <p>Phases: {@link Unloaded}, {@link Preparing} or {@link OpeningEarly}, {@link Loading}, then {@link Loaded} or {@link Stopped}; {@link Unloading} leads back.
+ * <p>Phases: {@link Unloaded}, {@link Preparing}, {@link Loading}, then {@link Loaded} or {@link Stopped}; {@link Unloading} leads back.
  * Each phase is a subclass that handles the messages it waits for; this class answers the others.
  *
  * <p>An exception never ends this actor: the supervisor knows a recovery by the name of its log, so a new actor could
@@ -64,16 +64,6 @@ public abstract class BrokerLog extends ExtensibleBehavior<BrokerLog.Command> {
      * @param number the number of this load, counted from 1 for each log
      */
     record Load(LoadRequest load, long number) implements Command {}
-
-    /**
-     * The topic has begun to load. Only an unloaded log is opened early; otherwise the load waits for the close.
-     *
-     * @param number counts as a {@link Load}
-     */
-    record OpenEarly(EarlyOpen early, long number) implements Command {}
-
-    /** The result of {@link EarlyOpen#start}. */
-    record EarlyOpenEnded(EarlyOpen early) implements Command {}
 
     /** The handle has its store and requests the replay. */
     public record ReplayRequested(LoadRequest load) implements Command {}
@@ -140,8 +130,6 @@ public abstract class BrokerLog extends ExtensibleBehavior<BrokerLog.Command> {
     enum TimerKey {
         /** Limits {@link LoadRequest#prepare}. */
         PREPARED,
-        /** Limits an {@link EarlyOpen}, and its wait for the load. */
-        EARLY_OPEN,
         /** Limits how long the recovery may take to close. */
         RECOVERY_CLOSED,
         /** Limits the whole unload. */
@@ -158,9 +146,6 @@ public abstract class BrokerLog extends ExtensibleBehavior<BrokerLog.Command> {
     public final Behavior<Command> receive(TypedActorContext<Command> context, Command message) {
         if (message instanceof Retire) {
             return Behaviors.stopped();
-        }
-        if (message instanceof OpenEarly open) {
-            setup.loadReceived(open.number());
         }
         try {
             return message instanceof Load load ? onLoadUnlessClosed(load) : onMessage(message);
@@ -207,7 +192,6 @@ public abstract class BrokerLog extends ExtensibleBehavior<BrokerLog.Command> {
     /** These results can arrive after their phase has timed out or was left. The parent checks logs in every phase. */
     private static boolean isDropped(Command message) {
         return message instanceof Prepared
-                || message instanceof EarlyOpenEnded
                 || message instanceof Ended
                 || message instanceof RecoveryClosed
                 || message instanceof CloseEnded
@@ -223,8 +207,6 @@ public abstract class BrokerLog extends ExtensibleBehavior<BrokerLog.Command> {
     static boolean refuse(String log, Command message) {
         if (message instanceof Unload unload) {
             unload.unloaded().complete(null);
-        } else if (message instanceof OpenEarly open) {
-            open.early().giveUp();
         } else if (message instanceof ReplayRequested requested) {
             fail(requested.load(), HandleExceptions.closedUnderReplay(log));
         } else if (message instanceof Open open) {

@@ -65,8 +65,6 @@ public final class BrokerLogs extends AbstractBehavior<BrokerLogs.Command> {
 
     public record Load(String log, LoadRequest load) implements Command {}
 
-    public record OpenEarly(String log, EarlyOpen early) implements Command {}
-
     public record ToLog(String log, BrokerLog.Command message) implements Command {}
 
     /** The log's actor is idle. It is stopped unless it was sent another load after {@code lastLoad}. */
@@ -99,7 +97,6 @@ public final class BrokerLogs extends AbstractBehavior<BrokerLogs.Command> {
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Load.class, this::onLoad)
-                .onMessage(OpenEarly.class, this::onOpenEarly)
                 .onMessage(ToLog.class, this::onToLog)
                 .onMessage(Idle.class, this::onIdle)
                 .onMessage(Adopt.class, this::onAdopt)
@@ -112,12 +109,6 @@ public final class BrokerLogs extends AbstractBehavior<BrokerLogs.Command> {
     private Behavior<Command> onLoad(Load message) {
         Child child = children.computeIfAbsent(message.log(), log -> spawn(log, Unloaded::enter));
         child.actor.tell(new BrokerLog.Load(message.load(), ++child.loads));
-        return this;
-    }
-
-    private Behavior<Command> onOpenEarly(OpenEarly message) {
-        Child child = children.computeIfAbsent(message.log(), log -> spawn(log, Unloaded::enter));
-        child.actor.tell(new BrokerLog.OpenEarly(message.early(), ++child.loads));
         return this;
     }
 

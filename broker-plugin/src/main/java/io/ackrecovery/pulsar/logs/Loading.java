@@ -38,12 +38,6 @@ final class Loading extends BrokerLog.WithRecovery {
     /** The recovery's last unanswered request to open the log; null if there is none. */
     private Open pending;
 
-    /** Stands for the early open that this load has taken over; null if there is none, or if it has ended. */
-    private Open early;
-
-    /** The first request to open the log, if it has come during that early open. */
-    private Open behindEarly;
-
     private Loading(LogContext setup, LoadRequest load, Optional<LogOpener> opener) {
         super(setup, load, null);
         firstOpener = opener;
@@ -51,22 +45,11 @@ final class Loading extends BrokerLog.WithRecovery {
     }
 
     /** @param opener empty if its lookup has failed */
-    static Loading enter(LogContext setup, LoadRequest load, Optional<LogOpener> opener) {
+    static Behavior<Command> enter(LogContext setup, LoadRequest load, Optional<LogOpener> opener) {
         setup.cancelTimers();
         setup.startChecks();
         setup.recover(load);
         return new Loading(setup, load, opener);
-    }
-
-    /** The first attempt waits for the early open, and opens the log itself if that fails. */
-    static Loading takingOver(LogContext setup, LoadRequest load, EarlyOpen opening) {
-        Loading loading = enter(setup, load, Optional.empty());
-        Open early = new Open(Set.of(), new CompletableFuture<>());
-        loading.early = early;
-        loading.pendingOpens++;
-        setup.pipeThroughParent(
-                () -> opening.handTo(load), (opened, failure) -> new Opened(load, early, opened, failure));
-        return loading;
     }
 
     @Override
@@ -125,9 +108,8 @@ final class Loading extends BrokerLog.WithRecovery {
         if (pending != null) {
             refuse(setup.log(), pending);
         }
-        behindEarly = early != null && pending == null ? open : null;
         pending = open;
-        if (log == null && behindEarly == null) {
+        if (log == null) {
             firstOpener.ifPresentOrElse(opener -> confirmOwner(open, opener), () -> prepareAgain(open));
             firstOpener = Optional.empty();
         }
@@ -190,12 +172,6 @@ final class Loading extends BrokerLog.WithRecovery {
     /** If the log is being opened more than once, the first success is used. */
     private Behavior<Command> onOpened(Opened opened) {
         pendingOpens--;
-        if (opened.open() == early) {
-            early = null;
-            if (opened.failure() != null && behindEarly != null) {
-                prepareAgain(behindEarly);
-            }
-        }
         if (opened.failure() != null) {
             if (log == null) {
                 opened.open().answer().completeExceptionally(opened.failure());

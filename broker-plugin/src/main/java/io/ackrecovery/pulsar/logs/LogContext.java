@@ -214,11 +214,6 @@ public final class LogContext {
         approved = ApprovedGaps.NONE;
     }
 
-    /** Whether the next load depends on how the last one has ended. */
-    boolean hasHistory() {
-        return thrown != null || !approved.isEmpty() || !approvedIfLost.isEmpty();
-    }
-
     void loadReceived(long number) {
         lastLoad = number;
     }

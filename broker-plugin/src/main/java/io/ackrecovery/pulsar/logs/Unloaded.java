@@ -2,7 +2,7 @@ package io.ackrecovery.pulsar.logs;
 
 import org.apache.pekko.actor.typed.Behavior;
 
-/** The first and the last phase: nothing is open. Waits for a load; next is {@link Preparing} or {@link OpeningEarly}. An idle actor ends. */
+/** The first and the last phase: nothing is open. Waits for a load; next is {@link Preparing}. An idle actor ends. */
 final class Unloaded extends BrokerLog {
 
     /** Null unless a reload is pending. */
@@ -41,13 +41,6 @@ final class Unloaded extends BrokerLog {
             toReload = null;
         } else if (message instanceof TimerExpired expired && expired.key() == TimerKey.IDLE) {
             setup.reportIdle();
-        } else if (message instanceof OpenEarly open) {
-            if (toReload == null && !setup.hasHistory()) {
-                return OpeningEarly.enter(setup, open.early());
-            }
-            open.early().giveUp();
-            // The parent ignores an earlier report.
-            setup.startTimer(TimerKey.IDLE, setup.idleTimeout());
         } else {
             return super.onMessage(message);
         }

@@ -54,7 +54,8 @@ record LogClaims(PulsarService broker, BrokerSupervision recovery) {
     private record Shared(List<SubscriptionName> others) implements Claim {}
 
     /** Read-only. The claim of a subscription that no longer exists does not count. */
-    CompletableFuture<Claim> find(SubscriptionName name) {
+    CompletableFuture<Claim> find(PersistentSubscription subscription) {
+        SubscriptionName name = SubscriptionName.of(subscription);
         return existing(name.withSameLog())
                 .thenCompose(others ->
                         others.isEmpty() ? CompletableFuture.completedFuture(new NoNamesake()) : read(name, others));
@@ -133,15 +134,10 @@ record LogClaims(PulsarService broker, BrokerSupervision recovery) {
     }
 
     /** Lets the log's next opening store the claim, if another subscription can have its name. */
-    static void claim(SubscriptionName name, ManagedLedgerConfig ofLog) {
+    static void claim(PersistentSubscription subscription, ManagedLedgerConfig ofLog) {
+        SubscriptionName name = SubscriptionName.of(subscription);
         if (!name.withSameLog().isEmpty()) {
-            claimIf(() -> CompletableFuture.completedFuture(null), name, ofLog);
+            ofLog.setManagedLedgerInterceptor(new ClaimOnOpen(name.topic()));
         }
-    }
-
-    /** Like {@link #claim}, for an opening that can still be ended before its first write. */
-    static void claimIf(Supplier<CompletableFuture<Void>> mayWrite, SubscriptionName name, ManagedLedgerConfig ofLog) {
-        Optional<String> topic = name.withSameLog().isEmpty() ? Optional.empty() : Optional.of(name.topic());
-        ofLog.setManagedLedgerInterceptor(new ClaimOnOpen(topic, mayWrite));
     }
 }

@@ -3,7 +3,6 @@ package io.ackrecovery.pulsar.pendingack;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.logs.FoundLogs.Found;
 import io.ackrecovery.pulsar.logs.HandleExceptions;
-import io.ackrecovery.pulsar.logs.SubscriptionName;
 import io.ackrecovery.pulsar.logs.TopicLog;
 import io.ackrecovery.pulsar.pendingack.LogClaims.Claim;
 import io.ackrecovery.pulsar.runtime.BrokerSupervision;
@@ -21,10 +20,6 @@ final class LogLookup {
     private LogLookup() {}
 
     static CompletableFuture<Boolean> mustLoad(LiveSubscription live, BrokerSupervision recovery) {
-        Optional<Found> early = LoadingTopics.of(live.brokerService()).onConstructed(live);
-        if (early.isPresent()) {
-            return CompletableFuture.completedFuture(recovery.found().keep(live, early, () -> hasBegunToLoad(live)));
-        }
         TopicLog log = live.log();
         boolean mayStayClosed = recovery.brokerSettings().keepIdleLogsClosed() && live.isFirstLoad();
         boolean hasAsked = hasAskedForStore(live);
@@ -113,7 +108,7 @@ final class LogLookup {
     static CompletableFuture<Claim> findClaim(LiveSubscription live, TopicLog log, BrokerSupervision recovery) {
         CompletableFuture<Claim> found = Stages.withTimeout(
                 recovery.settings().store().openTimeout(),
-                Stages.call(() -> claims(live, recovery).find(SubscriptionName.of(live.subscription()))),
+                Stages.call(() -> claims(live, recovery).find(live.subscription())),
                 () -> HandleExceptions.transientFailure(
                         "Could not check which subscription uses log " + log.name() + ": timed out", null));
         return found.handle((claim, failure) -> live.closedReason())

@@ -85,9 +85,7 @@ public final class PluginProvider
         BrokerSupervision recovery = BrokerSupervisions.of(live.broker());
         Found found = recovery.found().take(live).orElseGet(() -> new Found(live.log(), false));
         TopicLog log = found.log();
-        Supplier<CompletableFuture<PendingAckStore>> stockStore = () -> LoadingTopics.of(live.brokerService())
-                .release(log.name())
-                .thenCompose(released -> stock.newPendingAckStore(subscription));
+        Supplier<CompletableFuture<PendingAckStore>> stockStore = () -> stock.newPendingAckStore(subscription);
         SubscriptionLoadRequest load = new SubscriptionLoadRequest(live, log, recovery, running, stockStore);
         CompletableFuture<Claim> claimed = found.hasNoNamesake()
                 ? CompletableFuture.completedFuture(new LogClaims.NoNamesake())
@@ -99,7 +97,6 @@ public final class PluginProvider
     /** Returns the admin API of a broker. */
     @Override
     public Servlet apply(PulsarService broker) {
-        Optional.ofNullable(broker.getBrokerService()).ifPresent(LoadingTopics::of);
         return BrokerSupervisions.of(broker).api();
     }
 

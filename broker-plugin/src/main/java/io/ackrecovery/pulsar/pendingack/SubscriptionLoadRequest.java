@@ -1,7 +1,6 @@
 package io.ackrecovery.pulsar.pendingack;
 
 import io.ackrecovery.log.ApprovedGaps;
-import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.Stages;
@@ -19,14 +18,12 @@ import io.ackrecovery.pulsar.logs.LoadRequest.LogOpener;
 import io.ackrecovery.pulsar.logs.LoadRequest.OpenLog;
 import io.ackrecovery.pulsar.logs.LogCloser;
 import io.ackrecovery.pulsar.logs.OwnerCalls;
-import io.ackrecovery.pulsar.logs.SubscriptionName;
 import io.ackrecovery.pulsar.logs.TopicLog;
 import io.ackrecovery.pulsar.metadata.OwnNodes;
 import io.ackrecovery.pulsar.runtime.BrokerSettings;
 import io.ackrecovery.pulsar.runtime.BrokerSupervision;
 import io.ackrecovery.store.LogRecovery;
 import io.ackrecovery.store.PendingAckRecovery;
-import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.policy.Ticker;
 import java.time.Duration;
 import java.util.Optional;
@@ -144,33 +141,15 @@ final class SubscriptionLoadRequest implements LoadRequest {
         return found.logs(
                 recovery.batches(),
                 ofTopic,
-                config -> LogClaims.claim(SubscriptionName.of(subscription.subscription()), config),
-                (logs, client) -> abandoned -> inheritEarlyOpen()
-                        .orElseGet(() -> logs.openParts(
-                                        log(),
-                                        abandoned,
-                                        approved.ledgers(),
-                                        found.likelyLastLedger(),
-                                        last -> recoverEnd(client, last),
-                                        this::awaitsLog)
-                                .thenApply(this::asOpenLog)));
-    }
-
-    /**
-     * An early open that the log's actor has not handed on, as after a restart, would share the managed ledger with this
-     * load and then close it.
-     */
-    private Optional<CompletionStage<OpenLog>> inheritEarlyOpen() {
-        return LoadingTopics.of(subscription.brokerService())
-                .earlyOpenOf(log())
-                .map(early -> early.handTo(this)
-                        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(new LogUnavailable(
-                                "log " + log() + ": cannot open: its early open has ended: " + Causes.text(failure),
-                                null))));
-    }
-
-    OpenLog asOpenLog(LogParts parts) {
-        return new OpenPendingAckLog(parts);
+                config -> LogClaims.claim(subscription.subscription(), config),
+                (logs, client) -> abandoned -> logs.openParts(
+                                log(),
+                                abandoned,
+                                approved.ledgers(),
+                                found.likelyLastLedger(),
+                                last -> recoverEnd(client, last),
+                                this::awaitsLog)
+                        .thenApply(OpenPendingAckLog::new));
     }
 
     private CompletableFuture<Void> recoverEnd(BookKeeper client, LedgerMetadata last) {
@@ -179,7 +158,7 @@ final class SubscriptionLoadRequest implements LoadRequest {
                 .thenCompose(ruling -> awaitsLog() ? end.recover(ruling) : CompletableFuture.completedFuture(null));
     }
 
-    boolean awaitsLog() {
+    private boolean awaitsLog() {
         return !answer.isDone() && closedReason().isEmpty();
     }
 

@@ -12,7 +12,6 @@ import io.ackrecovery.pulsar.compat.UnsupportedPulsar;
 import io.ackrecovery.pulsar.logs.AwaitingStore;
 import io.ackrecovery.pulsar.logs.BrokerLog;
 import io.ackrecovery.pulsar.logs.BrokerLogs;
-import io.ackrecovery.pulsar.logs.EarlyOpen;
 import io.ackrecovery.pulsar.logs.FoundLogs;
 import io.ackrecovery.pulsar.logs.LoadRequest;
 import io.ackrecovery.pulsar.logs.LogUsers;
@@ -189,16 +188,6 @@ public final class BrokerSupervision {
         } else {
             logs.tell(new BrokerLogs.Load(log, load));
         }
-    }
-
-    /** Does nothing if the actor system has ended. */
-    public void openEarly(String log, EarlyOpen early) {
-        logs.tell(new BrokerLogs.OpenEarly(log, early));
-    }
-
-    /** The number of loads whose logs are not open yet. */
-    public int openingLoads() {
-        return unanswered.size();
     }
 
     /** Also completes if the actor system has ended, or ends first. The caller must then close the log. */

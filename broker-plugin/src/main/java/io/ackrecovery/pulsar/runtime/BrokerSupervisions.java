@@ -58,11 +58,6 @@ public final class BrokerSupervisions {
         return BROKERS.computeIfAbsent(broker, BrokerSupervisions::start);
     }
 
-    /** Empty before the start, and while the actor system is down. */
-    public static Optional<BrokerSupervision> running(PulsarService broker) {
-        return Optional.ofNullable(BROKERS.get(broker));
-    }
-
     /** Does not start the supervision, which takes too long for the constructor of a topic. */
     public static Set<Guard> guards(PulsarService broker) {
         return GUARDS.computeIfAbsent(

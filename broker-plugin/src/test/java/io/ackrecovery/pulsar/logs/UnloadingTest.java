@@ -16,7 +16,6 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Test;
 
@@ -44,15 +43,11 @@ class UnloadingTest {
     }
 
     static LogContext.Shared shared() {
-        return shared(TestInbox.<BrokerLogs.Command>create().getRef());
-    }
-
-    static LogContext.Shared shared(ActorRef<BrokerLogs.Command> parent) {
         return new LogContext.Shared(
                 TestInbox.<RecoverySupervisor.Command>create().getRef(),
                 TestInbox.<Outcome>create().getRef(),
                 TestInbox.<RecoverySupervisor.Closed>create().getRef(),
-                parent,
+                TestInbox.<BrokerLogs.Command>create().getRef(),
                 SETTINGS.store(),
                 false,
                 SETTINGS.supervisor().pacing().backoff(),

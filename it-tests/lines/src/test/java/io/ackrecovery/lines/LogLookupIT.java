@@ -35,7 +35,7 @@ class LogLookupIT {
     @Test
     void aFailedLookupIsRepeated(BrokerCluster cluster) throws Exception {
         String topic = "persistent://public/default/lookup-failed";
-        try (RunningBroker broker = withoutEarlyOpens(cluster)) {
+        try (RunningBroker broker = cluster.run(BrokerCluster.OURS)) {
             Transaction open = acknowledgeAndUnload(broker, topic);
             AtomicInteger lookups = holdFirst(broker, topic, "asyncExists");
             load(broker, topic);
@@ -50,7 +50,7 @@ class LogLookupIT {
     @Test
     void aLateFailureDoesNotResetALoadThatACommitHasStarted(BrokerCluster cluster) throws Exception {
         String topic = "persistent://public/default/lookup-overtaken";
-        try (RunningBroker broker = withoutEarlyOpens(cluster)) {
+        try (RunningBroker broker = cluster.run(BrokerCluster.OURS)) {
             Transaction open = acknowledgeAndUnload(broker, topic);
             AtomicInteger lookups = holdFirst(broker, topic, "asyncExists");
             PendingAckHandleImpl handle = load(broker, topic);
@@ -129,11 +129,6 @@ class LogLookupIT {
             }
             TransactionClient.commit(open);
         }
-    }
-
-    /** The first lookup is then that of the subscription. */
-    private static RunningBroker withoutEarlyOpens(BrokerCluster cluster) throws Exception {
-        return cluster.run(BrokerCluster.OURS, BrokerCluster::keepIdleLogsClosed);
     }
 
     private static Transaction acknowledgeAndUnload(RunningBroker broker, String topic) throws Exception {

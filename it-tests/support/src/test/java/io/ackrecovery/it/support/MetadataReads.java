@@ -8,34 +8,18 @@ import org.apache.bookkeeper.mledger.impl.MetaStoreImpl;
 import org.apache.pulsar.broker.PulsarService;
 
 /** Delays the uncached reads that a broker and its managed ledgers send to the metadata store, or lets them fail. */
-public final class MetadataReads implements AutoCloseable {
+public final class MetadataReads {
 
     private volatile Function<String, CompletableFuture<Void>> gates = path -> null;
 
-    private final PulsarService broker;
-    private final Object ofLedgers;
-    private final Object storeOfLedgers;
-    private final Object storeOfBroker;
-
-    private MetadataReads(PulsarService broker) throws ReflectiveOperationException {
-        this.broker = broker;
-        ofLedgers = ((ManagedLedgerFactoryImpl) broker.getDefaultManagedLedgerFactory()).getMetaStore();
-        storeOfLedgers = Interception.field(MetaStoreImpl.class, "store", ofLedgers);
-        storeOfBroker = broker.getLocalMetadataStore();
-    }
+    private MetadataReads() {}
 
     public static MetadataReads of(PulsarService broker) throws ReflectiveOperationException {
-        MetadataReads reads = new MetadataReads(broker);
-        Interception.wrapField(MetaStoreImpl.class, "store", reads.ofLedgers, reads::onCall);
+        MetadataReads reads = new MetadataReads();
+        Object ofLedgers = ((ManagedLedgerFactoryImpl) broker.getDefaultManagedLedgerFactory()).getMetaStore();
+        Interception.wrapField(MetaStoreImpl.class, "store", ofLedgers, reads::onCall);
         Interception.wrapField(PulsarService.class, "localMetadataStore", broker, reads::onCall);
         return reads;
-    }
-
-    /** Close several in the reverse order of their creation. */
-    @Override
-    public void close() throws ReflectiveOperationException {
-        Interception.setField(MetaStoreImpl.class, "store", ofLedgers, storeOfLedgers);
-        Interception.setField(PulsarService.class, "localMetadataStore", broker, storeOfBroker);
     }
 
     /** Each read waits for the future of its path, unless that is null, and fails with it. */

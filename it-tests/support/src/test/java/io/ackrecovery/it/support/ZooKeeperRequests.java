@@ -1,11 +1,7 @@
 package io.ackrecovery.it.support;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.Collection;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.regex.Pattern;
 import org.apache.zookeeper.MultiOperationRecord;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.server.Request;
@@ -28,20 +24,6 @@ public final class ZooKeeperRequests {
             return Interception.proceed(processor, method, arguments);
         });
         return watch;
-    }
-
-    /** Collects the path of each operation from now on, if it matches. The result is live. */
-    public static Collection<String> paths(ZooKeeperServer server, Pattern wanted) throws ReflectiveOperationException {
-        Collection<String> paths = new ConcurrentLinkedQueue<>();
-        Interception.wrapField(ZooKeeperServer.class, "firstProcessor", server, (processor, method, arguments) -> {
-            if (arguments != null && arguments[0] instanceof Request request && request.readRequestBytes() != null) {
-                wanted.matcher(new String(request.readRequestBytes(), StandardCharsets.ISO_8859_1))
-                        .results()
-                        .forEach(path -> paths.add(path.group()));
-            }
-            return Interception.proceed(processor, method, arguments);
-        });
-        return paths;
     }
 
     private void count(Request request) throws IOException {
