@@ -101,6 +101,8 @@ class BrokerDashboardIT {
                   const body = await (await send()).json();
                   return Response.json({...body, problems: undefined, events: body.events.filter(({account}) => !account)});
                 }""");
+        browser.press(Dashboard.ESCAPE);
+        page.click("#history");
         page.await("#history-message", "stored records are missing");
         assertThat(browser.text("#history-events")).contains("transaction coordinator 0 on", "stopped");
     }

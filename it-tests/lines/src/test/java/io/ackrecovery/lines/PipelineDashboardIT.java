@@ -114,7 +114,9 @@ class PipelineDashboardIT {
                 screenshots(browser, "commit");
             }
             page.click(CONFIRM);
-            page.await(MESSAGE, id + (commits ? " is committed." : " is aborted."));
+            String result = id + (commits ? " is committed" : " is aborted");
+            page.eventually(() ->
+                    assertThat(browser.text(MESSAGE)).containsAnyOf(result + ".", result + " where it was found."));
             browser.click("#cancel-end");
             page.eventually(() -> assertThat(listed(browser)).doesNotContain(id));
             ended.add(commit);

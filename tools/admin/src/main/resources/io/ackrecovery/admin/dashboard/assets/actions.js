@@ -1,5 +1,6 @@
 // The buttons for the steps of findings. None acts at once: each opens the dialog with the preview, or shows a list.
 
+import {asList} from "./address.js";
 import {byId} from "./elements.js";
 import {button, element} from "./finding.js";
 import {fullName, shortName} from "./format.js";
@@ -19,7 +20,7 @@ const isNamed = (recovery, {topic, subscription}) => recovery.topic === topic &&
 const nameOf = (action) => fullName({...action, id: action.topic.replace(/.*-/, "_")});
 
 /** An action that this page does not know has no button. */
-function buttonFor({address, recoveries}, action) {
+function buttonFor({address, recoveries}, action, topics) {
   const {name, kind, topic, transaction, bookies} = action;
   const ofRecovery = (label, step, isWanted) => button(`${label} …`, (clicked) => {
     const recovery = recoveries.find((each) => (step !== "skip" || each.skippable) && isWanted(each));
@@ -45,7 +46,7 @@ function buttonFor({address, recoveries}, action) {
       return button("Retry all stopped …", () => address.open("retry", UNFILTERED));
     case "commit":
     case "abort":
-      return endButton(transaction, name, () => address.open("transaction", {transaction, step: name}));
+      return endButton(transaction, name, () => address.open("transaction", {transaction, step: name, topics: asList(topics)}));
     case "repair":
       return button("Preview the repair …", () => address.open("repair", {id: bookies.join(",")}));
     case "diagnose":
@@ -60,13 +61,13 @@ function buttonFor({address, recoveries}, action) {
 }
 
 /**
- * Returns a function from a step to its buttons.
+ * Returns a function from a step, with the topics of its finding, to its buttons.
  *
  * @param page {access, address, recoveries}
  */
-export const stepButtons = (page) => ({runs, skips}) => {
+export const stepButtons = (page) => ({runs, skips, topics = []}) => {
   // A broker of 2.0.0 describes only a skip.
   const action = runs ?? (skips && {name: "skip", ...skips});
-  const created = action && !(page.access.commandsRefused && COMMANDS.includes(action.name)) && buttonFor(page, action);
+  const created = action && !(page.access.commandsRefused && COMMANDS.includes(action.name)) && buttonFor(page, action, topics);
   return created ? [element("p", created)] : [];
 };

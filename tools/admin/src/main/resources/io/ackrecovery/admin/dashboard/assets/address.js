@@ -1,7 +1,7 @@
 // Keeps the view in the fragment of the address, so that it survives a reload and can be shared. Back closes a dialog.
 
 /** The open dialog, and what it shows. */
-const NO_DIALOG = {dialog: "", id: "", node: "", topic: "", subscription: "", transaction: "", step: ""};
+const NO_DIALOG = {dialog: "", id: "", node: "", topic: "", topics: "", subscription: "", transaction: "", step: ""};
 
 /** Nothing else enters the address, so the token cannot. Each value is a text, and empty by default. nodes is "all" or "this". */
 const FIELDS = ["search", "phase", "nodes", ...Object.keys(NO_DIALOG)];
@@ -10,6 +10,11 @@ function read() {
   const parameters = new URLSearchParams(location.hash.slice(1));
   return Object.fromEntries(FIELDS.map((name) => [name, parameters.get(name) ?? ""]));
 }
+
+/** Several names in one field, as in pulsar-admin's --topics. */
+export const asList = (names) => names.map((name) => name.replace(/[%,]/g, encodeURIComponent)).join(",");
+
+export const fromList = (list) => list.split(",").filter(Boolean).map((name) => name.replace(/%25|%2C/g, decodeURIComponent));
 
 const dialogOf = (view) => Object.fromEntries(Object.keys(NO_DIALOG).map((name) => [name, view[name]]));
 

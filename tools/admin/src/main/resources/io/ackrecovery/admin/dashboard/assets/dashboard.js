@@ -2,6 +2,7 @@
 
 import {Access} from "./access.js";
 import {Address} from "./address.js";
+import {Changes} from "./changes.js";
 import {ignoreSecondClicks} from "./clicks.js";
 import {Connection} from "./connection.js";
 import {Details} from "./details.js";
@@ -33,7 +34,8 @@ if (window.top !== window.self) {
 
 ignoreSecondClicks();
 
-const recoveries = new Recoveries();
+const changes = new Changes();
+const recoveries = new Recoveries(changes);
 const address = new Address();
 // Before the dialogs, which read the filter.
 address.watch(showFilter);
@@ -53,10 +55,11 @@ const nodes = new Nodes(byId("nodes"), {access, address}, () => {
   hanging.poll();
 });
 const hanging = new HangingTransactions({access, address, connection}, () => {
+  changes.report();
   health.draw();
   health.poll();
 });
-const page = {access, address, connection, hanging, nodes, recoveries};
+const page = {access, address, changes, connection, hanging, nodes, recoveries};
 const health = new Health(page);
 const feed = new Feed(access, {
   hello: ({node}) => {
@@ -79,9 +82,9 @@ const feed = new Feed(access, {
     performance.mark("all-loaded");
   },
   reload: () => recoveries.beginLoading(),
-  changes: (changes) => {
+  changes: (received) => {
     recoveries.here = nodes.here;
-    const stopped = recoveries.apply(changes);
+    const stopped = recoveries.apply(received);
     if (stopped.length > 0) {
       announce(stopped.length === 1 ? `The recovery of ${fullName(stopped[0])} has stopped` : `${stopped.length} recoveries have stopped`);
     }

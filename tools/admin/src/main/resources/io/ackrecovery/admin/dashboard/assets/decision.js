@@ -1,9 +1,11 @@
 // The dialog that previews the commit or abort of the transaction that the address names, and carries it out.
 
+import {fromList} from "./address.js";
 import {byId, keepFocus, setText} from "./elements.js";
-import {acceptedEnds, cannotEnd, Ending, leftIn} from "./ending.js";
+import {acceptedEnds, cannotEnd, commitWaitsFor, Ending, leftIn} from "./ending.js";
 import {caution, element, headedList, link, paragraphs} from "./finding.js";
 import {shortName} from "./format.js";
+import {SentEnds} from "./sent.js";
 import {effect, END_LABELS, endButton, evidenceText, originTexts, participantText} from "./transaction.js";
 
 const ENDED = {commit: "committed", abort: "aborted"};
@@ -37,15 +39,22 @@ function consequences({participants, ruling: {advice}, isCoordinatorUnloaded}, e
 
 const agreement = (found, end) => JSON.stringify([consequences(found, end), found.ruling.outcome, found.participants.map(shortName).sort()]);
 
-/** Why the page does not send this end; empty if it does. */
-function refusal({obstacle, ruling, isCoordinatorUnloaded}, end) {
+const offeredEnds = (found) => acceptedEnds(found.ruling).filter((end) => end !== "commit" || commitWaitsFor(found).length === 0);
+
+/** Why the page does not send this end, or lacks one to choose; empty otherwise. */
+function refusal(found, end) {
+  const {obstacle, ruling, isCoordinatorUnloaded} = found;
   if (obstacle || isCoordinatorUnloaded) {
     return obstacle;
   }
-  if (!end) {
-    return acceptedEnds(ruling).length > 0 ? "" : "No end is safe now.";
+  const accepted = acceptedEnds(ruling);
+  if (end !== "abort" && accepted.includes("commit") && commitWaitsFor(found).length > 0) {
+    return `It cannot be committed yet. ${leftIn(commitWaitsFor(found))}`;
   }
-  if (!acceptedEnds(ruling).includes(end)) {
+  if (!end) {
+    return accepted.length > 0 ? "" : "No end is safe now.";
+  }
+  if (!accepted.includes(end)) {
     return `It cannot be ${ENDED[end]}: ${ruling[end].refusal ?? ruling.reason}.`;
   }
   return ruling.idMayBeReused ? `Both ends may be wrong, so the page sends none. Follow ${ruling.advice.section}.` : "";
@@ -60,27 +69,53 @@ function result(transaction, {ruling, facts: known, notRecovered, abortedIn}, en
     return `Transaction ${transaction} has ended, and is committed only in part: ${ruling.reason}.${where}`;
   }
   const mayRemain = ruling.unexamined && !known.includes("searched_all") && !known.includes("never_assigned");
-  return `Transaction ${transaction} is ${ENDED[end]}${known.includes("terminated") ? " without its terminated topics" : ""}.`
+  return `Transaction ${transaction} is ${ENDED[end]}${known.includes("terminated") ? " without its terminated topics" : ""}`
+    + (ruling.unexamined ? " where it was found." : ".")
     + (mayRemain ? " Topics that are not loaded may still hold it: bin/ack-recovery audit reads them." : "");
 }
+
+/** Resolves to the outcome for SentEnds. */
+async function send(ending, transaction, found, end) {
+  try {
+    if (found.isCoordinatorUnloaded) {
+      await ending.loadCoordinator(found, end);
+      return {text: "Its coordinator is loaded."};
+    }
+    const ended = await ending.end(found, end);
+    return {ended, text: result(transaction, ended, end)};
+  } catch (failure) {
+    return {text: failureText(ending, failure)};
+  }
+}
+
+const failureText = ({hasBegun}, {message}) => `${hasBegun ? "It may have ended only in part. The preview shows what is left." : "Nothing was ended."} ${message}`;
 
 /** One showing of the dialog. An answer that comes after it draws nothing. */
 class Showing {
   #page;
+  #sent;
   #view;
   #signal;
   /** commit, abort, or empty until the user chooses. */
   #end;
   #found = null;
   #isBusy = true;
+  #isSending = false;
   #hasEnded = false;
   #message = "";
 
-  constructor(page, view, signal) {
+  constructor(page, sent, view, signal) {
     this.#page = page;
+    this.#sent = sent;
     this.#view = view;
     this.#signal = signal;
     this.#end = Object.hasOwn(ENDED, view.step) ? view.step : "";
+  }
+
+  /** An end whose result was not seen comes before a new preview. */
+  start() {
+    const unseen = this.#sent.find(this.#view.transaction);
+    return unseen ? this.#follow(unseen) : this.preview();
   }
 
   async preview(before = "") {
@@ -107,22 +142,35 @@ class Showing {
       this.#signal.throwIfAborted();
       if (refusal(found, end) || agreement(found, end) !== agreement(this.#found, end)) {
         this.#show(found, "Nothing was sent, because the transaction has changed.");
-      } else if (found.isCoordinatorUnloaded) {
-        await ending.loadCoordinator(found, end);
-        await this.preview("Its coordinator is loaded.");
+        this.#page.hanging.poll();
       } else {
-        this.#say("Sending …");
-        const ended = await ending.end(found, end);
-        this.#hasEnded = true;
-        this.#show(ended, result(this.#view.transaction, ended, end));
+        const {transaction} = this.#view;
+        await this.#follow(this.#sent.add(transaction, found, end, send(ending, transaction, found, end)));
       }
     } catch (failure) {
       if (!this.#signal.aborted) {
-        const outcome = ending.hasBegun ? "It may have ended only in part. The preview shows what is left." : "Nothing was ended.";
-        await this.preview(`${outcome} ${failure.message}`);
+        await this.preview(failureText(ending, failure));
       }
     }
-    this.#page.hanging.poll();
+  }
+
+  async #follow({found, end, outcome}) {
+    this.#found = found;
+    this.#end = end;
+    this.#isSending = true;
+    this.#drawBody();
+    this.#say("Sending …");
+    const {ended, text} = await outcome;
+    this.#isSending = false;
+    if (ended) {
+      this.#hasEnded = true;
+      this.#show(ended, text);
+    } else if (!this.#signal.aborted) {
+      await this.preview(text);
+    }
+    if (!this.#signal.aborted) {
+      this.#sent.forget(this.#view.transaction);
+    }
   }
 
   #newEnding() {
@@ -131,9 +179,9 @@ class Showing {
 
   #examine(ending) {
     const {hanging} = this.#page;
-    const {transaction, topic} = this.#view;
+    const {transaction, topic, topics} = this.#view;
     const known = [...hanging.find(transaction)?.participants ?? [], ...this.#found?.participants ?? []].filter(({deleted}) => !deleted);
-    return ending.examine([topic, ...known.map((each) => each.topic)].filter(Boolean), hanging.incident);
+    return ending.examine([topic, ...fromList(topics), ...known.map((each) => each.topic)].filter(Boolean), hanging.incident);
   }
 
   #say(text) {
@@ -157,7 +205,7 @@ class Showing {
     const {transaction} = this.#view;
     setText(byId("transaction-title"), `Transaction ${transaction}`);
     const offersEnd = found !== null && !this.#hasEnded && !found.obstacle;
-    const ends = !offersEnd ? [] : found.isCoordinatorUnloaded ? Object.keys(ENDED) : acceptedEnds(found.ruling);
+    const ends = !offersEnd ? [] : found.isCoordinatorUnloaded ? Object.keys(ENDED) : offeredEnds(found);
     byId("transaction-facts").replaceChildren(...(found === null ? [] : this.#hasEnded ? afterwards(found, end) : facts(found)));
     byId("transaction-step").hidden = !ends.includes(end);
     if (ends.includes(end)) {
@@ -180,7 +228,8 @@ class Showing {
     confirm.hidden = !waits && !(this.#isBusy && this.#end !== "");
     confirm.disabled = this.#isBusy || connection.isStale || access.commandsRefused !== "";
     setText(confirm, found?.isCoordinatorUnloaded ? "Load its coordinator" : `${END_LABELS[this.#end] ?? "End"} transaction ${this.#view.transaction}`);
-    byId("preview-end-again").hidden = this.#isBusy || (found !== null && (this.#hasEnded || !found.obstacle));
+    byId("preview-end-again").hidden = this.#isBusy || (found !== null && (this.#hasEnded || !(found.obstacle || commitWaitsFor(found).length > 0)));
+    byId("cancel-end").disabled = this.#isSending;
     setText(byId("cancel-end"), confirm.hidden ? "Close" : "Cancel");
     setText(byId("transaction-message"), this.#message);
     if (!byId("token-dialog").open) {
@@ -197,13 +246,14 @@ function afterwards({ruling: {advice}}, end) {
 /**
  * Returns a function that draws the buttons again, after a change of the user's rights or of the connection.
  *
- * @param page {access, address, connection, hanging}
+ * @param page {access, address, changes, connection, hanging}
  */
 export function offerDecisions(page) {
+  const sent = new SentEnds(page);
   let showing = null;
   page.address.showDialog("transaction", byId("transaction-dialog"), (view, signal) => {
-    showing = new Showing(page, view, signal);
-    showing.preview();
+    showing = new Showing(page, sent, view, signal);
+    showing.start();
   });
   byId("confirm-end").addEventListener("click", () => showing.confirm());
   byId("preview-end-again").addEventListener("click", () => showing.preview());

@@ -1,11 +1,12 @@
 // The dialog that shows why the consumers of a topic get nothing.
 
 import {stepButtons} from "./actions.js";
+import {keepLoading} from "./changes.js";
 import {byId, redraw, setText} from "./elements.js";
 import {element, explanation, groups, IS_BROKER, paragraphs, resultOf, step} from "./finding.js";
-import {keepLoading} from "./requests.js";
 
-const POLL_MILLIS = 10_000;
+/** A diagnosis can read a whole snapshot topic. */
+const PAUSES = {quietMillis: 60_000, leastMillis: 10_000};
 
 const has = (items, {text}) => items.some((each) => each.text === text);
 
@@ -17,7 +18,7 @@ function transactions(same, shared, buttonsFor) {
   const common = same.map((found) => ({...found, steps: found.steps.filter(({command}) => !command)}));
   const own = (found) => [element("h4", `Transaction ${found.transaction}`),
     ...paragraphs(ownParagraphs(found, shared)),
-    element("ul", ...found.steps.filter(({command}) => command).map((each) => step(each.paragraphs, [each], buttonsFor)))];
+    element("ul", ...found.steps.filter(({command}) => command).map((each) => step(each.paragraphs, [{...each, topics: found.topics}], buttonsFor)))];
   return element("article", ...headlines, ...explanation(common, [`For each of the ${same.length} transactions below:`, ...shared]),
     ...same.flatMap(own));
 }
@@ -43,7 +44,7 @@ function result(diagnosis, buttonsFor) {
 }
 
 export function offerDiagnosis(page) {
-  const {access, address} = page;
+  const {address} = page;
   byId("diagnose").hidden = !IS_BROKER;
   const open = () => address.open("diagnose", {topic: byId("diagnose-topic").value.trim(), subscription: byId("diagnose-subscription").value});
   byId("diagnose").addEventListener("click", open);
@@ -61,7 +62,7 @@ export function offerDiagnosis(page) {
     byId("diagnose-subscription").value = subscription;
     draw(topic && "Asking the brokers …", "", []);
     if (topic) {
-      keepLoading(access, signal, POLL_MILLIS, `api/v1/diagnosis?${new URLSearchParams({topic, subscription})}`,
+      keepLoading(page, signal, PAUSES, `api/v1/diagnosis?${new URLSearchParams({topic, subscription})}`,
         ({ok, body}) => (ok ? draw(`${body.topic} at ${body.checkedAt}`, body.incomplete.join(" "), result(body, stepButtons(page))) : draw("", body.error, [])));
     }
   });

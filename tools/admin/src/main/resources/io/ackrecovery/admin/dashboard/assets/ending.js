@@ -28,6 +28,9 @@ const hasCoordinator = ({answer}) => answer.coordinator === "here";
 const hasWork = (preview) => hasCoordinator(preview) || preview.answer.participants.length > 0;
 const names = (participants) => participants.map(shortName).join(", ");
 
+/** A coordinator whose log was deleted or cut denies its own ids. Only a search finds their decisions. */
+const mayBeOwnId = (facts) => facts.includes("never_assigned") && !facts.includes("no_coordinator");
+
 /** Lists that each fit into a request; at least one. */
 function perRequest(texts) {
   const lists = [[]];
@@ -57,6 +60,9 @@ function obstacle(previews, notRecovered) {
 }
 
 export const leftIn = (notRecovered) => `It may still be open in ${names(notRecovered)}. End it again after their recovery.`;
+
+/** The topics that keep a commit from finishing: no input is acknowledged before all results are committed. */
+export const commitWaitsFor = ({notRecovered}) => notRecovered.filter(({subscription}) => subscription === null);
 
 /** Each method fails with an Error that has words for the user. */
 export class Ending {
@@ -91,7 +97,7 @@ export class Ending {
     let ruling = await this.#rule(all(previews, "facts"));
     let searched = {facts: [], found: [], unreadable: [], withGaps: []};
     const isCoordinatorUnloaded = () => previews.some(({answer}) => answer.coordinatorUnloaded);
-    if ((ruling.needsSearch || ruling.idMayBeReused) && !isCoordinatorUnloaded() && previews.some(hasWork)) {
+    if ((ruling.needsSearch || ruling.idMayBeReused || mayBeOwnId(all(previews, "facts"))) && !isCoordinatorUnloaded() && previews.some(hasWork)) {
       searched = await this.#search(brokers[0], incident);
       searched.found.forEach(({topic}) => topics.add(topic));
       previews = await this.#previewsOfAllParticipants(brokers, topics);
@@ -116,20 +122,13 @@ export class Ending {
   /**
    * An interrupted commit must not leave an input acknowledged without its result, so all messages go first.
    *
-   * @param found the result of examine
+   * @param found the result of examine. A commit must wait for no topic
    * @return the same, with what the brokers have seen at their ends
    */
   async end(found, decision) {
     const facts = new Set(found.facts);
     if (decision === "commit") {
-      const waiting = found.notRecovered.filter(({subscription}) => subscription === null);
-      // A coordinator ends the subscriptions in the same request.
-      if (waiting.length === 0 || !found.previews.some(hasCoordinator)) {
-        await this.#endOnEachBroker(found, facts, decision, true);
-      }
-      if (waiting.length > 0) {
-        throw new Error(leftIn(waiting));
-      }
+      await this.#endOnEachBroker(found, facts, decision, true);
     }
     const answers = await this.#endOnEachBroker(found, facts, decision, false);
     return {

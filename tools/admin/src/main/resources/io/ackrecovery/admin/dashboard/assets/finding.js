@@ -68,7 +68,7 @@ export const link = (section) => element("p", `More: ${section}, in the full rel
 
 /** What findings with the same cause and steps have in common. */
 export function explanation(same, details, buttonsFor) {
-  const commands = (index) => same.map((found) => found.steps[index]).filter(({command}) => command);
+  const commands = (index) => same.map((found) => ({...found.steps[index], topics: found.topics})).filter(({command}) => command);
   return [...paragraphs(details),
     element("ul", ...same[0].steps.map((each, index) => step(each.paragraphs, commands(index), buttonsFor))),
     ...[...new Set(same.map((found) => found.section))].map(link)];

@@ -1,13 +1,13 @@
 // What happened to recoveries, and the dialog that shows it for a node or all brokers.
 
+import {keepLoading} from "./changes.js";
 import {byId, setChildren, setText} from "./elements.js";
 import {element, groups, IS_BROKER} from "./finding.js";
 import {fullName, gapText, item, kindOf, number, shortCause, shortName, utc} from "./format.js";
-import {keepLoading} from "./requests.js";
 import {addMissing, missingText} from "./scope.js";
 
-/** No event announces a record, and other brokers store them too. */
-const POLL_MILLIS = 5_000;
+/** A broker reads all stored records for each request. */
+const PAUSES = {quietMillis: 30_000, leastMillis: 5_000};
 
 /** The stored records belong to no single broker. */
 const PATH = IS_BROKER ? "api/v1/history?scope=brokers" : "api/v1/history";
@@ -64,7 +64,8 @@ function message(body) {
     || (body.events.length === 0 ? "No recovery has stopped, and there were no commands." : "");
 }
 
-export function offerHistory({access, address}) {
+export function offerHistory(page) {
+  const {address} = page;
   const list = byId("history-events");
   const show = (events) => setChildren(list, events, (event) => historyItem(event, event.id, subject(event)));
   setText(byId("history-title"), IS_BROKER ? "History of all brokers" : "History of this node");
@@ -72,7 +73,7 @@ export function offerHistory({access, address}) {
   address.showDialog("history", byId("history-dialog"), (view, signal) => {
     setText(byId("history-message"), "Loading …");
     show([]);
-    keepLoading(access, signal, POLL_MILLIS, PATH, ({ok, body}) => {
+    keepLoading(page, signal, PAUSES, PATH, ({ok, body}) => {
       setText(byId("history-message"), ok ? message(body) : (list.hasChildNodes() ? "Not up to date: " : "") + body.error);
       if (ok) {
         show(body.events);

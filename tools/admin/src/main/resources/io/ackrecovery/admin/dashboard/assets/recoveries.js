@@ -13,6 +13,9 @@ export class Recoveries {
   #unsorted = new Set();
   /** Their keys. The server does not count them. */
   #partial = new Set();
+  /** The ids of those that have failed, and have not recovered since. They outlast a reload of the topic. */
+  #failed = new Set();
+  #changes;
   #loading = null;
   #applied = 0;
   #measured = {applied: 0, at: performance.now()};
@@ -25,6 +28,11 @@ export class Recoveries {
   isComplete = false;
   /** A sentence for each node that did not answer. */
   missing = new Map();
+
+  /** @param changes is told when a recovery stops, stops no longer, or recovers after a failure */
+  constructor(changes) {
+    this.#changes = changes;
+  }
 
   get size() {
     return this.#entries.size;
@@ -126,6 +134,7 @@ export class Recoveries {
       this.#partial.delete(recovery.key);
     }
     const entry = this.#entries.get(recovery.key);
+    this.#reportChange(entry?.recovery, recovery);
     if (entry === undefined) {
       const added = {recovery, rank};
       this.#entries.set(recovery.key, added);
@@ -139,9 +148,21 @@ export class Recoveries {
     }
   }
 
+  /** Progress and the loads of healthy logs do not count, because a busy broker always has them. */
+  #reportChange(before, now) {
+    if (now?.phase === "stopped" || now?.phase === "backing_off") {
+      this.#failed.add(now.id);
+    }
+    const hasHealed = now?.phase === "recovered" && this.#failed.delete(now.id);
+    if (hasHealed || (this.isComplete && (before?.phase === "stopped") !== (now?.phase === "stopped"))) {
+      this.#changes.report();
+    }
+  }
+
   #remove(key) {
     const entry = this.#entries.get(key);
     if (entry !== undefined) {
+      this.#reportChange(entry.recovery, undefined);
       this.#entries.delete(key);
       this.#partial.delete(key);
       this.#unsorted.add(entry);

@@ -4,7 +4,6 @@ import {json} from "./format.js";
 
 /** Above the server's own limits for a request. */
 const TIMEOUT_MILLIS = 180_000;
-const LONGEST_PAUSE_MILLIS = 30_000;
 
 /**
  * Resolves to {ok, status, body}. Without an answer, the status is 0.
@@ -36,24 +35,6 @@ export async function requestForUser(access, method, url, content = null, isWant
     answer = await request(access, method, url, content);
   } while (answer.status === 401 && isWanted() && await access.ask() && isWanted());
   return answer;
-}
-
-/**
- * Passes each answer for a URL to draw, until the signal is aborted. Only the first request asks for a token.
- *
- * @param millis the least pause. Slow answers lengthen it, and a hidden page sends nothing
- */
-export async function keepLoading(access, signal, millis, url, draw) {
-  let answer = await requestForUser(access, "GET", url, null, () => !signal.aborted);
-  for (let pause = millis; !signal.aborted; ) {
-    draw(answer);
-    await new Promise((resolve) => setTimeout(() => requestAnimationFrame(resolve), pause));
-    if (!signal.aborted) {
-      const start = performance.now();
-      answer = await request(access, "GET", url);
-      pause = Math.max(millis, Math.min(LONGEST_PAUSE_MILLIS, 4 * (performance.now() - start)));
-    }
-  }
 }
 
 /** Whether this status leaves the result open: a command may have been carried out, and a check may have missed something. */
