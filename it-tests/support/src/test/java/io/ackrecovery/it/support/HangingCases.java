@@ -65,7 +65,7 @@ public record HangingCases(RunningBroker broker) {
     public TxnID acknowledgeAfterAbort(String topic) throws Exception {
         Transaction transaction = broker.client().begin();
         acknowledge(topic, transaction);
-        broker.broker().getAdminClient().transactions().abortTransaction(transaction.getTxnID());
+        broker.client().end(transaction.getTxnID(), false);
         broker.unload(topic);
         try (Consumer<Integer> consumer = broker.client().subscribe(topic)) {
             List<Message<Integer>> messages = TransactionClient.receive(consumer, 2);
