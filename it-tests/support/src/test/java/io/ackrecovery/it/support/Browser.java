@@ -116,7 +116,9 @@ public final class Browser implements AutoCloseable {
                 .asText();
     }
 
+    /** Scrolls as the browser does for the focus, which leaves room for the page's bars, and then clicks. */
     public void click(String selector) {
+        script("document.querySelector(" + quoted(selector) + ")?.scrollIntoView({block: 'nearest'})");
         command("POST", "/element/" + find(selector) + "/click", Map.of());
     }
 
