@@ -29,7 +29,7 @@ export class Recoveries {
   /** A sentence for each node that did not answer. */
   missing = new Map();
 
-  /** @param changes is told when a recovery stops, stops no longer, or recovers after a failure */
+  /** @param changes is notified when a recovery stops, resumes, or recovers after a failure */
   constructor(changes) {
     this.#changes = changes;
   }
