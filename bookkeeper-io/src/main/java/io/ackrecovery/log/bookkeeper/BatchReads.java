@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -48,6 +49,7 @@ public final class BatchReads implements AutoCloseable {
     /** Fewer entries are not worth a probe, or the creation of a client. */
     private static final int MIN_ENTRIES = 5;
 
+    private final Semaphore earlyReads = new Semaphore(EarlyReads.MAX_LOGS);
     private final ReadSettings settings;
     private final Timing timing;
     private final ReadBudget budget;
@@ -148,6 +150,11 @@ public final class BatchReads implements AutoCloseable {
 
     ReadBudget budget() {
         return budget;
+    }
+
+    /** One permit for each open {@link EarlyReads}. */
+    Semaphore earlyReads() {
+        return earlyReads;
     }
 
     boolean readsInAdvance() {

@@ -45,6 +45,9 @@ public final class EarlyReads {
     /** A bookie counts the headers and the digest of an entry towards the size of a batch. */
     private static final int HEADER_BYTES = 64;
 
+    /** When many logs open at once, CPU time limits their load, and early reads only add requests. */
+    static final int MAX_LOGS = 2;
+
     private static final EarlyReads NONE = new EarlyReads(true);
 
     /** @param ledger as it was when the request was made */
@@ -92,10 +95,11 @@ public final class EarlyReads {
             @Nullable LedgerMetadata last,
             Duration expiresAfter) {
         List<Ledger> ledgers = last == null || !batches.readsInAdvance() ? List.of() : EarlyPlan.closed(listed, last);
-        if (ledgers.isEmpty()) {
+        if (ledgers.isEmpty() || !batches.earlyReads().tryAcquire()) {
             return none();
         }
         EarlyReads early = new EarlyReads(false);
+        early.onClose(batches.earlyReads()::release);
         early.expiry
                 .completeOnTimeout(null, expiresAfter.toMillis(), TimeUnit.MILLISECONDS)
                 .thenRun(early::close);

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.client.LedgerHandle;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
@@ -359,6 +360,21 @@ class EarlyReadsTest {
             hang.complete(null);
         }
         assertReleased();
+    }
+
+    @Test
+    void onlyAFewLogsAreReadEarlyAtOnce() {
+        List<LogPosition> written = logs.write(name, 1, 20);
+        List<EarlyReads> first =
+                Stream.generate(this::start).limit(EarlyReads.MAX_LOGS).toList();
+
+        assertThat(first).doesNotContain(EarlyReads.none());
+        assertThat(start()).isSameAs(EarlyReads.none());
+
+        first.forEach(EarlyReads::close);
+        EarlyReads next = start();
+        assertThat(next).isNotSameAs(EarlyReads.none());
+        assertThat(replay(next)).isEqualTo(written);
     }
 
     @Test
