@@ -94,9 +94,12 @@ final class RealLogs implements AutoCloseable {
         }
     }
 
+    /** Without the entries that were read during the open, so that each read meets the faults of a test. */
     PendingAckLog open(String name, ManagedLedgerConfig config, ReadSettings reads) {
         ManagedLedgerLogs logs = new ManagedLedgerLogs(factory, client, log -> config, reads);
-        return Answers.of(logs.open(name, Set.of()));
+        BookKeeperLog log = (BookKeeperLog) Answers.of(logs.open(name, Set.of()));
+        log.early().close();
+        return log;
     }
 
     PendingAckLog open(String name) {
