@@ -73,8 +73,9 @@ class EarlyReadsTest {
         return early;
     }
 
+    /** On a busy machine, a read can be repeated on the other copy. */
     private void awaitAnswers(int entries) {
-        await().until(() -> reader.requests() == entries && isIdle());
+        await().until(() -> reader.requests() >= entries && isIdle());
     }
 
     private boolean isIdle() {
