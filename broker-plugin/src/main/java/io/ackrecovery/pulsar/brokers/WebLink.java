@@ -5,7 +5,7 @@ import io.ackrecovery.admin.brokers.Checks;
 import io.ackrecovery.admin.brokers.GatherSettings;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.pulsar.compat.StockInternals;
-import io.ackrecovery.pulsar.logs.Namespaces;
+import io.ackrecovery.pulsar.topics.Namespaces;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

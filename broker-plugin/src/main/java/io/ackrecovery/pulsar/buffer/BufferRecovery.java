@@ -27,7 +27,7 @@ import org.apache.pulsar.common.policies.data.TransactionBufferStats;
  * them cannot be read. Since all of them are replayed already, it receives a position after all messages.
  */
 final class BufferRecovery implements AbortedTxnProcessor {
-    /** See {@link io.ackrecovery.pulsar.logs.SkippedSnapshots}. */
+    /** See {@link io.ackrecovery.pulsar.topics.SkippedSnapshots}. */
     final AtomicBoolean snapshotSkipped = new AtomicBoolean();
 
     private final PersistentTopic topic;

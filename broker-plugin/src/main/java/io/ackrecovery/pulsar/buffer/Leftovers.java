@@ -2,9 +2,9 @@ package io.ackrecovery.pulsar.buffer;
 
 import io.ackrecovery.pulsar.compat.InstalledServlet;
 import io.ackrecovery.pulsar.compat.StockInternals;
-import io.ackrecovery.pulsar.logs.LeftoverEnd;
-import io.ackrecovery.pulsar.logs.LowWaterMarks;
-import io.ackrecovery.pulsar.logs.OpenTransactions;
+import io.ackrecovery.pulsar.transactions.LeftoverEnd;
+import io.ackrecovery.pulsar.transactions.LowWaterMarks;
+import io.ackrecovery.pulsar.transactions.OpenTransactions;
 import io.ackrecovery.store.internal.Decision;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,10 +3,10 @@ package io.ackrecovery.pulsar.buffer;
 import static io.ackrecovery.log.bookkeeper.BufferSnapshots.HAD_TRANSACTIONS;
 
 import io.ackrecovery.log.internal.writes.LogProperties;
-import io.ackrecovery.pulsar.logs.Topics;
 import io.ackrecovery.pulsar.metadata.MetadataRequests;
 import io.ackrecovery.pulsar.metadata.MetadataRequests.Kind;
 import io.ackrecovery.pulsar.metadata.MetadataRequests.Request;
+import io.ackrecovery.pulsar.topics.Topics;
 import io.ackrecovery.supervisor.policy.Backoff;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.time.Duration;

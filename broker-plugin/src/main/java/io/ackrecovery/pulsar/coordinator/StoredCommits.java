@@ -4,7 +4,7 @@ import io.ackrecovery.log.ForwardingLog;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.FailureContext;
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.pulsar.logs.StoredDecisions;
+import io.ackrecovery.pulsar.transactions.StoredDecisions;
 import io.ackrecovery.store.CoordinatorTransactions;
 import io.ackrecovery.store.internal.Decision;
 import io.ackrecovery.store.record.TxnId;

@@ -1,9 +1,9 @@
 package io.ackrecovery.pulsar.coordinator;
 
 import io.ackrecovery.pulsar.guard.GivenUpEnd;
-import io.ackrecovery.pulsar.logs.StoredDecisions;
-import io.ackrecovery.pulsar.logs.TransactionAges;
-import io.ackrecovery.pulsar.logs.TxnIds;
+import io.ackrecovery.pulsar.transactions.StoredDecisions;
+import io.ackrecovery.pulsar.transactions.TransactionAges;
+import io.ackrecovery.pulsar.transactions.TxnIds;
 import io.ackrecovery.store.internal.Decision;
 import io.ackrecovery.supervisor.policy.Ticker;
 import java.util.List;

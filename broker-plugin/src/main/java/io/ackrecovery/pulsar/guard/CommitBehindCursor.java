@@ -1,6 +1,6 @@
 package io.ackrecovery.pulsar.guard;
 
-import io.ackrecovery.pulsar.logs.Cursors;
+import io.ackrecovery.pulsar.topics.Cursors;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;

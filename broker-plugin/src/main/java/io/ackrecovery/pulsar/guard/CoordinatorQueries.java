@@ -1,9 +1,9 @@
 package io.ackrecovery.pulsar.guard;
 
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.pulsar.logs.CoordinatorStats;
-import io.ackrecovery.pulsar.logs.LeftoverEnd;
-import io.ackrecovery.pulsar.logs.Namespaces;
+import io.ackrecovery.pulsar.topics.Namespaces;
+import io.ackrecovery.pulsar.transactions.CoordinatorStats;
+import io.ackrecovery.pulsar.transactions.LeftoverEnd;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,12 +1,12 @@
 package io.ackrecovery.pulsar.guard;
 
-import static io.ackrecovery.pulsar.logs.LowWaterMarks.KEEP_OTHERS;
+import static io.ackrecovery.pulsar.transactions.LowWaterMarks.KEEP_OTHERS;
 
 import io.ackrecovery.pulsar.compat.Compatibility;
 import io.ackrecovery.pulsar.compat.Feature;
 import io.ackrecovery.pulsar.compat.StockInternals;
-import io.ackrecovery.pulsar.logs.Cursors;
-import io.ackrecovery.pulsar.logs.LeftoverEnd;
+import io.ackrecovery.pulsar.topics.Cursors;
+import io.ackrecovery.pulsar.transactions.LeftoverEnd;
 import io.ackrecovery.supervisor.policy.Ticker;
 import java.time.Duration;
 import java.util.Collections;

@@ -1,12 +1,12 @@
 package io.ackrecovery.pulsar.guard;
 
-import static io.ackrecovery.pulsar.logs.LowWaterMarks.KEEP_OTHERS;
+import static io.ackrecovery.pulsar.transactions.LowWaterMarks.KEEP_OTHERS;
 
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.compat.InstalledServlet;
 import io.ackrecovery.pulsar.compat.StockInternals;
-import io.ackrecovery.pulsar.logs.LeftoverEnd;
-import io.ackrecovery.pulsar.logs.OpenTransactions;
+import io.ackrecovery.pulsar.transactions.LeftoverEnd;
+import io.ackrecovery.pulsar.transactions.OpenTransactions;
 import io.ackrecovery.store.internal.Decision;
 import io.ackrecovery.supervisor.policy.Backoff;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.ackrecovery.pulsar.guard;
 
-import static io.ackrecovery.pulsar.logs.LowWaterMarks.KEEP_OTHERS;
+import static io.ackrecovery.pulsar.transactions.LowWaterMarks.KEEP_OTHERS;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;

@@ -1,11 +1,11 @@
 package io.ackrecovery.pulsar.guard;
 
-import static io.ackrecovery.pulsar.logs.LowWaterMarks.KEEP_OTHERS;
+import static io.ackrecovery.pulsar.transactions.LowWaterMarks.KEEP_OTHERS;
 
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import io.ackrecovery.pulsar.compat.InstalledServlet;
-import io.ackrecovery.pulsar.logs.Namespaces;
+import io.ackrecovery.pulsar.topics.Namespaces;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package io.ackrecovery.pulsar.guard;
 
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.pulsar.logs.LowWaterMarks;
+import io.ackrecovery.pulsar.transactions.LowWaterMarks;
 import io.ackrecovery.supervisor.policy.Backoff;
 import java.time.Duration;
 import java.util.Collection;

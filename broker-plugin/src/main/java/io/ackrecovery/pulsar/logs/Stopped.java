@@ -6,6 +6,7 @@ import io.ackrecovery.log.LedgerLost;
 import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.pulsar.logs.LoadRequest.OpenLog;
+import io.ackrecovery.pulsar.topics.SkipEffect;
 import io.ackrecovery.supervisor.RecoverySupervisor.Accepted;
 import io.ackrecovery.supervisor.RecoverySupervisor.Rejected;
 import io.ackrecovery.supervisor.policy.Causes;

@@ -4,6 +4,8 @@ import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.operations.advice.Advice;
 import io.ackrecovery.operations.advice.Caution;
+import io.ackrecovery.pulsar.topics.SkipEffect;
+import io.ackrecovery.pulsar.topics.SkipNotes;
 import io.ackrecovery.store.internal.CleanUp;
 import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.supervisor.status.Gap;

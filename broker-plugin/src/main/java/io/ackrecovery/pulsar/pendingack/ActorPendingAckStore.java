@@ -14,7 +14,7 @@ import io.ackrecovery.pulsar.guard.GuardSettings;
 import io.ackrecovery.pulsar.guard.GuardedSubscription;
 import io.ackrecovery.pulsar.guard.HandleCallbacks;
 import io.ackrecovery.pulsar.logs.HandleExceptions;
-import io.ackrecovery.pulsar.logs.TxnIds;
+import io.ackrecovery.pulsar.transactions.TxnIds;
 import io.ackrecovery.supervisor.policy.Ticker;
 import java.util.List;
 import java.util.Set;

@@ -4,8 +4,8 @@ import static io.ackrecovery.pulsar.checkpoint.TopicPositions.acked;
 
 import io.ackrecovery.pulsar.checkpoint.HeldAcks;
 import io.ackrecovery.pulsar.compat.StockInternals;
-import io.ackrecovery.pulsar.logs.Cursors;
-import io.ackrecovery.pulsar.logs.TxnIds;
+import io.ackrecovery.pulsar.topics.Cursors;
+import io.ackrecovery.pulsar.transactions.TxnIds;
 import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.TxnId;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.ackrecovery.pulsar.pendingack;
 
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.pulsar.logs.AwaitingStore;
-import io.ackrecovery.pulsar.logs.TopicLog;
-import io.ackrecovery.pulsar.logs.Topics;
+import io.ackrecovery.pulsar.subscriptions.AwaitingStore;
+import io.ackrecovery.pulsar.subscriptions.TopicLog;
+import io.ackrecovery.pulsar.topics.Topics;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.bookkeeper.mledger.ManagedCursor;

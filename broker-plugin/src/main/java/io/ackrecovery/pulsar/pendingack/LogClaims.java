@@ -2,9 +2,9 @@ package io.ackrecovery.pulsar.pendingack;
 
 import io.ackrecovery.log.LogNaming;
 import io.ackrecovery.log.internal.StoredKeys;
-import io.ackrecovery.pulsar.logs.RefusedSubscriptions;
-import io.ackrecovery.pulsar.logs.SubscriptionName;
 import io.ackrecovery.pulsar.runtime.BrokerSupervision;
+import io.ackrecovery.pulsar.subscriptions.RefusedSubscriptions;
+import io.ackrecovery.pulsar.subscriptions.SubscriptionName;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package io.ackrecovery.pulsar.pendingack;
 
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.pulsar.logs.FoundLogs.Found;
 import io.ackrecovery.pulsar.logs.HandleExceptions;
-import io.ackrecovery.pulsar.logs.TopicLog;
 import io.ackrecovery.pulsar.pendingack.LogClaims.Claim;
 import io.ackrecovery.pulsar.runtime.BrokerSupervision;
+import io.ackrecovery.pulsar.subscriptions.FoundLogs.Found;
+import io.ackrecovery.pulsar.subscriptions.TopicLog;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.EnumSet;
 import java.util.Optional;

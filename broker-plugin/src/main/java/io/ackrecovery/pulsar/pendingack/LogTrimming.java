@@ -5,7 +5,7 @@ import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.Positions;
 import io.ackrecovery.pulsar.checkpoint.TopicPositions;
 import io.ackrecovery.pulsar.compat.StockInternals;
-import io.ackrecovery.pulsar.logs.Cursors;
+import io.ackrecovery.pulsar.topics.Cursors;
 import io.ackrecovery.store.PendingAckTarget.Appended;
 import io.ackrecovery.store.record.TopicPosition;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.ackrecovery.pulsar.pendingack;
 
 import io.ackrecovery.pulsar.compat.StockInternals;
-import io.ackrecovery.pulsar.logs.Cursors;
-import io.ackrecovery.pulsar.logs.GivenUpEntries;
+import io.ackrecovery.pulsar.topics.Cursors;
+import io.ackrecovery.pulsar.topics.GivenUpEntries;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.PositionFactory;
 import org.apache.pulsar.broker.service.AbstractDispatcherMultipleConsumers;

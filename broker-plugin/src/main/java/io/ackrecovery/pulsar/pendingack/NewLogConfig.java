@@ -1,6 +1,6 @@
 package io.ackrecovery.pulsar.pendingack;
 
-import io.ackrecovery.pulsar.logs.TopicLog;
+import io.ackrecovery.pulsar.subscriptions.TopicLog;
 import java.util.concurrent.CompletableFuture;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;

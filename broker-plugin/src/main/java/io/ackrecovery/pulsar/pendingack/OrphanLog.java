@@ -4,8 +4,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.internal.StoredKeys;
-import io.ackrecovery.pulsar.logs.SubscriptionName;
-import io.ackrecovery.pulsar.logs.TopicLog;
+import io.ackrecovery.pulsar.subscriptions.SubscriptionName;
+import io.ackrecovery.pulsar.subscriptions.TopicLog;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

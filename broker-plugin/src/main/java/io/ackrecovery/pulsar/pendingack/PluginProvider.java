@@ -2,13 +2,13 @@ package io.ackrecovery.pulsar.pendingack;
 
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.checkpoint.LoadedCursors;
-import io.ackrecovery.pulsar.logs.FoundLogs.Found;
 import io.ackrecovery.pulsar.logs.HandleExceptions;
-import io.ackrecovery.pulsar.logs.TopicLog;
 import io.ackrecovery.pulsar.pendingack.LogClaims.Claim;
 import io.ackrecovery.pulsar.runtime.BrokerSupervision;
 import io.ackrecovery.pulsar.runtime.BrokerSupervisions;
 import io.ackrecovery.pulsar.runtime.Rehearsal;
+import io.ackrecovery.pulsar.subscriptions.FoundLogs.Found;
+import io.ackrecovery.pulsar.subscriptions.TopicLog;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

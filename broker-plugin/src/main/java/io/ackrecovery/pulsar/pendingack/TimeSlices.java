@@ -1,7 +1,7 @@
 package io.ackrecovery.pulsar.pendingack;
 
 import io.ackrecovery.log.LogPosition;
-import io.ackrecovery.pulsar.logs.TxnIds;
+import io.ackrecovery.pulsar.transactions.TxnIds;
 import io.ackrecovery.store.PendingAckEntry;
 import io.ackrecovery.store.record.MalformedRecord;
 import io.ackrecovery.store.record.TxnId;

@@ -1,7 +1,7 @@
 package io.ackrecovery.pulsar.pendingack;
 
 import io.ackrecovery.pulsar.compat.StockInternals;
-import io.ackrecovery.pulsar.logs.Cursors;
+import io.ackrecovery.pulsar.topics.Cursors;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;

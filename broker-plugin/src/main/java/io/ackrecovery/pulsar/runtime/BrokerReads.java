@@ -4,7 +4,7 @@ import io.ackrecovery.admin.internal.ReadMetrics;
 import io.ackrecovery.admin.internal.ReadMetrics.Reads;
 import io.ackrecovery.log.internal.ReadWindows;
 import io.ackrecovery.log.internal.offload.OffloaderCalls;
-import io.ackrecovery.pulsar.logs.StockBatchReads;
+import io.ackrecovery.pulsar.topics.StockBatchReads;
 import io.opentelemetry.api.metrics.Meter;
 import io.opentelemetry.api.metrics.ObservableDoubleGauge;
 import java.util.ArrayList;

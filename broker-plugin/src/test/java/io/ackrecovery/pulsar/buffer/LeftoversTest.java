@@ -12,7 +12,7 @@ import static org.mockito.Mockito.doReturn;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
-import io.ackrecovery.pulsar.logs.LowWaterMarks;
+import io.ackrecovery.pulsar.transactions.LowWaterMarks;
 import io.ackrecovery.store.internal.Decision;
 import io.ackrecovery.store.internal.KeptIds;
 import io.ackrecovery.store.record.TxnId;

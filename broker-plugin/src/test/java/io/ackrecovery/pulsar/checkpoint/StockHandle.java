@@ -2,7 +2,7 @@ package io.ackrecovery.pulsar.checkpoint;
 
 import com.google.common.collect.Maps;
 import io.ackrecovery.pulsar.compat.StockInternals;
-import io.ackrecovery.pulsar.logs.TxnIds;
+import io.ackrecovery.pulsar.transactions.TxnIds;
 import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.PendingAckRecord;
 import io.ackrecovery.store.record.PendingAckRecordFormat;

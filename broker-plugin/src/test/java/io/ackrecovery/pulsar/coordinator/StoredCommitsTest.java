@@ -9,8 +9,8 @@ import static org.mockito.Mockito.when;
 
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
-import io.ackrecovery.pulsar.logs.StoredDecisions;
-import io.ackrecovery.pulsar.logs.TxnIds;
+import io.ackrecovery.pulsar.transactions.StoredDecisions;
+import io.ackrecovery.pulsar.transactions.TxnIds;
 import io.ackrecovery.store.CoordinatorTransactions;
 import io.ackrecovery.store.internal.Decision;
 import io.ackrecovery.store.record.TxnId;

@@ -1,7 +1,7 @@
 package io.ackrecovery.pulsar.guard;
 
 import static io.ackrecovery.pulsar.guard.FakeSubscription.FIRST;
-import static io.ackrecovery.pulsar.logs.LowWaterMarks.KEEP_OTHERS;
+import static io.ackrecovery.pulsar.transactions.LowWaterMarks.KEEP_OTHERS;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.RETURNS_DEEP_STUBS;

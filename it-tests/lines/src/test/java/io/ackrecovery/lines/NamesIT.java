@@ -78,7 +78,7 @@ class NamesIT {
 
     @Test
     void randomNamesHaveTheLogsThatPulsarGivesThem() throws Exception {
-        Class<?> type = broker.pluginLoader().loadClass("io.ackrecovery.pulsar.logs.SubscriptionName");
+        Class<?> type = broker.pluginLoader().loadClass("io.ackrecovery.pulsar.subscriptions.SubscriptionName");
         Method ourLog = type.getDeclaredMethod("log");
         ourLog.setAccessible(true);
         Random random = new Random(1);

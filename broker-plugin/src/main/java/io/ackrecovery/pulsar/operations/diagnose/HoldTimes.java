@@ -1,6 +1,6 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
-import io.ackrecovery.pulsar.logs.OpenTransactions;
+import io.ackrecovery.pulsar.transactions.OpenTransactions;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;

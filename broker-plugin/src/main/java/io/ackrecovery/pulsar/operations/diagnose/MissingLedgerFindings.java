@@ -4,7 +4,7 @@ import static io.ackrecovery.pulsar.operations.diagnose.Draft.count;
 import static io.ackrecovery.pulsar.operations.diagnose.RecoveryGroup.MAX_EXAMPLES;
 
 import io.ackrecovery.operations.advice.TopicAdvice;
-import io.ackrecovery.pulsar.logs.GivenUpEntries;
+import io.ackrecovery.pulsar.topics.GivenUpEntries;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

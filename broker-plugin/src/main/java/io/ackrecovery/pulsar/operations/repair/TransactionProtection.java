@@ -6,7 +6,7 @@ import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.StoredCursor;
 import io.ackrecovery.operations.survey.FoundLog;
 import io.ackrecovery.operations.survey.StoredLogs;
-import io.ackrecovery.pulsar.logs.ForgottenTransactions;
+import io.ackrecovery.pulsar.transactions.ForgottenTransactions;
 import io.ackrecovery.store.BufferTransactions;
 import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.PendingAckRecord;

@@ -2,7 +2,7 @@ package io.ackrecovery.pulsar.operations.diagnose;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ackrecovery.pulsar.logs.OpenTransactions;
+import io.ackrecovery.pulsar.transactions.OpenTransactions;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.brokers.WebLink;
 import io.ackrecovery.pulsar.compat.Provider;
-import io.ackrecovery.pulsar.logs.Namespaces;
+import io.ackrecovery.pulsar.topics.Namespaces;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 package io.ackrecovery.pulsar.operations.hanging.access;
 
-import static io.ackrecovery.pulsar.logs.LowWaterMarks.KEEP_OTHERS;
+import static io.ackrecovery.pulsar.transactions.LowWaterMarks.KEEP_OTHERS;
 
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.operations.hanging.Fact;
 import io.ackrecovery.operations.hanging.Trace;
 import io.ackrecovery.pulsar.compat.StockInternals;
-import io.ackrecovery.pulsar.logs.OpenTransactions;
+import io.ackrecovery.pulsar.transactions.OpenTransactions;
 import io.ackrecovery.store.internal.Decision;
 import java.util.HashSet;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.ackrecovery.pulsar.operations.hanging.access;
 
-import static io.ackrecovery.pulsar.logs.LowWaterMarks.KEEP_OTHERS;
+import static io.ackrecovery.pulsar.transactions.LowWaterMarks.KEEP_OTHERS;
 
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.operations.hanging.Fact;
 import io.ackrecovery.operations.hanging.Trace;
 import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.guard.GuardedSubscription;
-import io.ackrecovery.pulsar.logs.OpenTransactions;
+import io.ackrecovery.pulsar.transactions.OpenTransactions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.ackrecovery.pulsar.operations.hanging.access;
 
-import static io.ackrecovery.pulsar.logs.LowWaterMarks.KEEP_OTHERS;
+import static io.ackrecovery.pulsar.transactions.LowWaterMarks.KEEP_OTHERS;
 
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.pulsar.logs.Namespaces;
+import io.ackrecovery.pulsar.topics.Namespaces;
 import io.ackrecovery.store.internal.Decision;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.List;

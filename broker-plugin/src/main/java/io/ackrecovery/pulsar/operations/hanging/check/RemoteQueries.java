@@ -1,12 +1,12 @@
 package io.ackrecovery.pulsar.operations.hanging.check;
 
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.pulsar.logs.CoordinatorStats;
 import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorAnswer;
 import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
 import io.ackrecovery.pulsar.operations.hanging.access.PulsarCalls;
 import io.ackrecovery.pulsar.runtime.Clocks;
 import io.ackrecovery.pulsar.runtime.HangingSettings;
+import io.ackrecovery.pulsar.transactions.CoordinatorStats;
 import io.ackrecovery.store.record.CoordinatorRecord.Status;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.ArrayList;

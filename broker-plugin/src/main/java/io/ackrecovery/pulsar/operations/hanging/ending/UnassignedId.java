@@ -4,9 +4,9 @@ import static org.apache.pulsar.transaction.coordinator.impl.MLTransactionSequen
 
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.log.internal.writes.LogProperties;
-import io.ackrecovery.pulsar.logs.StoredKeptIds;
 import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
 import io.ackrecovery.pulsar.operations.hanging.access.PulsarCalls;
+import io.ackrecovery.pulsar.transactions.StoredKeptIds;
 import io.ackrecovery.store.internal.KeptIds;
 import io.ackrecovery.store.internal.TransactionCounter;
 import java.util.Map;

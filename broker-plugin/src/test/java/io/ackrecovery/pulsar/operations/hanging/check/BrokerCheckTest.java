@@ -15,7 +15,6 @@ import static org.mockito.Mockito.when;
 
 import io.ackrecovery.admin.hanging.HangingReport;
 import io.ackrecovery.operations.hanging.Fact;
-import io.ackrecovery.pulsar.logs.TransactionAges;
 import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorAnswer;
 import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
 import io.ackrecovery.pulsar.operations.hanging.access.LoadedParticipant;
@@ -24,6 +23,7 @@ import io.ackrecovery.pulsar.operations.hanging.evidence.EvidenceSearch;
 import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionEvidence;
 import io.ackrecovery.pulsar.runtime.Clocks;
 import io.ackrecovery.pulsar.runtime.HangingSettings;
+import io.ackrecovery.pulsar.transactions.TransactionAges;
 import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.store.record.CoordinatorRecord.Status;
 import java.time.Duration;

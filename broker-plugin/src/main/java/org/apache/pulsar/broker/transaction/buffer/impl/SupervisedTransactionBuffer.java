@@ -1,6 +1,6 @@
 package org.apache.pulsar.broker.transaction.buffer.impl;
 
-import static io.ackrecovery.pulsar.logs.LowWaterMarks.KEEP_OTHERS;
+import static io.ackrecovery.pulsar.transactions.LowWaterMarks.KEEP_OTHERS;
 
 import io.ackrecovery.pulsar.compat.Compatibility;
 import io.ackrecovery.pulsar.compat.Feature;
