@@ -90,7 +90,7 @@ public enum Caution {
 
     CLIENTS_MAY_RUN(
             step -> step.keeper().equals(Optional.of(CleanUp.KEEPS)),
-            "Every broker must have the plug-in's three providers, of a later release than 1.7.0,",
+            "Every broker must have the plug-in's three providers",
             Caution.UNTIL_NONE_HANGS,
             "Transactional clients can then keep running, because the plug-in keeps these transactions open."
                     + " Other brokers can abort them, even committed ones."),
