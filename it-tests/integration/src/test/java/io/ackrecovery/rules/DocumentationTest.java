@@ -9,6 +9,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ackrecovery.store.PendingAckFailurePolicy;
+import io.ackrecovery.supervisor.policy.Verdict;
 import io.ackrecovery.supervisor.settings.SettingsBinder;
 import io.ackrecovery.supervisor.settings.SettingsBinder.Bounds;
 import io.ackrecovery.supervisor.settings.SettingsBinder.Section;
@@ -55,7 +56,21 @@ class DocumentationTest {
             String verdict = row.rule().text().replaceFirst("\\W.*", "");
             assertThat(between(readme, "| **" + verdict + "** |", "|"))
                     .contains(row.failure().replace(" Throwable", ""));
+            if (row.rule().text().contains("skip")) {
+                assertThat(between(readme, "| **skip** |", "|")).contains(row.failure());
+            }
         });
+    }
+
+    @Test
+    void theReadmeHasEachVerdict() {
+        assertThat(Pattern.compile("(?m)^\\| \\*\\*(\\w+)\\*\\* \\|")
+                        .matcher(Project.read("README.md"))
+                        .results()
+                        .map(row -> row.group(1)))
+                .containsExactlyInAnyOrderElementsOf(Stream.of(Verdict.class.getPermittedSubclasses())
+                        .map(verdict -> verdict.getSimpleName().toLowerCase(Locale.ROOT))
+                        .toList());
     }
 
     @Test
