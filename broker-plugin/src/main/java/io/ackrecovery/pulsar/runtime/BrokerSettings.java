@@ -99,7 +99,7 @@ public record BrokerSettings(
         if (conf.isLazyCursorRecovery()) {
             warnings.accept("lazyCursorRecovery=true lets Pulsar confirm a commit or abort that has not reached a"
                     + " subscription, also without the plug-in: set it to false;"
-                    + " see docs/guarantees.md#defects-of-pulsar-that-remain");
+                    + " see docs/pulsar-defects.md");
         }
         return settings;
     }

@@ -113,7 +113,7 @@ public record StoredDecisions(MetadataStore store, int max) {
         return store.getChildrenFromStore(ROOT).thenAccept(names -> {
             if (names.size() >= max) {
                 throw new IllegalStateException("the metadata store has " + names.size() + " decisions in " + ROOT
-                        + "; delete some as docs/hanging.md#delete-stored-decisions says");
+                        + "; delete some as docs/stored-data.md#delete-stored-decisions says");
             }
         });
     }

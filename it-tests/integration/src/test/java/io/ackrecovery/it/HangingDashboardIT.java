@@ -61,7 +61,7 @@ class HangingDashboardIT {
                             "This command is only a preview.",
                             "Consumers of public/default/<i>orders are blocked.",
                             "Evidence: ",
-                            "docs/hanging.md#one-id-for-two-transactions");
+                            "docs/migrations.md#one-id-for-two-transactions");
             for (boolean dark : List.of(true, false)) {
                 browser.show(dark ? 390 : 1280, 800, dark);
                 browser.screenshot(Path.of("target/screenshots/hanging" + (dark ? "-phone" : "") + ".png"));

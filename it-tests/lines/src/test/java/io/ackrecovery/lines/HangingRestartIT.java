@@ -120,7 +120,8 @@ class HangingRestartIT {
                 OperatorShell shell = new OperatorShell(folder, broker.broker().getWebServiceAddress());
                 String commit = "pulsar-admin ack-recovery end-transaction --transaction '" + late + "' --commit --yes";
                 assertThat(shell.pasteRefused(commit).replaceAll("\\s+", " "))
-                        .contains("40000 decisions in /ack-recovery/decisions", "hanging.md#delete-stored-decisions");
+                        .contains(
+                                "40000 decisions in /ack-recovery/decisions", "stored-data.md#delete-stored-decisions");
 
                 assertThat(shell.run("pulsar-admin ack-recovery find-hanging").output())
                         .contains(late.toString())
@@ -181,7 +182,7 @@ class HangingRestartIT {
     /** Passes the words of the manual's command to the class that Pulsar's script starts. Returns the output. */
     private static String zooKeeperShell(Path folder, String verb, String servers, TxnID id, int exitCode)
             throws Exception {
-        String[] main = Files.readAllLines(Path.of("../../../docs/hanging.md")).stream()
+        String[] main = Files.readAllLines(Path.of("../../../docs/stored-data.md")).stream()
                 .filter(line -> line.contains("-server SERVERS " + verb))
                 .findFirst()
                 .orElseThrow()

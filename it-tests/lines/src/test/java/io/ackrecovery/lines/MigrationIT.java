@@ -106,7 +106,7 @@ class MigrationIT {
 
     /** The manual's question to the other coordinator. */
     private static String question(RunningBroker other, TxnID id) throws IOException {
-        return Files.readAllLines(Path.of("../../../docs/hanging.md")).stream()
+        return Files.readAllLines(Path.of("../../../docs/migrations.md")).stream()
                 .filter(line -> line.contains("--admin-url OTHER_URL"))
                 .findFirst()
                 .orElseThrow()

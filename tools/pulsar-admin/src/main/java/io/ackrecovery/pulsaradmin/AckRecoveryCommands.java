@@ -361,7 +361,7 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
                         ? "These topics are read from their first message."
                         : "Nothing was skipped. Repeat the command with " + recoveries.confirmation()
                                 + " to read these topics from their first message. Their consumers wait until that is done.");
-        out.note("More: docs/operations.md#a-snapshot-stays-unavailable");
+        out.note("More: docs/storage.md#a-snapshot-stays-unavailable");
         recoveries.requireComplete();
     }
 

@@ -90,7 +90,7 @@ record SkipUnavailable(Recoveries recoveries, Output out, RecoveryFilter filter,
         if (!retrying.get(0).path("skippable").asBoolean()) {
             throw refusal(
                     "Nothing was skipped: the cause of this recovery does not say that a ledger stays unavailable. That takes"
-                            + " ten attempts by default, and never applies to a last ledger; see docs/operations.md#a-ledger-stays-unavailable");
+                            + " ten attempts by default, and never applies to a last ledger; see docs/storage.md#a-ledger-stays-unavailable");
         }
         return retrying.get(0);
     }

@@ -6,11 +6,11 @@ enum Cause {
     RECOVERY_STOPPED("Consumers of {} are blocked.", "docs/operations.md#restore-or-skip-lost-data"),
     LOAD_FAILING("Clients of {} are blocked.", "docs/diagnose.md#one-topic"),
     FENCED("Consumers of {} are blocked.", "docs/diagnose.md#one-topic"),
-    SNAPSHOT_UNAVAILABLE("Consumers of {} are blocked.", "docs/operations.md#a-snapshot-stays-unavailable"),
+    SNAPSHOT_UNAVAILABLE("Consumers of {} are blocked.", "docs/storage.md#a-snapshot-stays-unavailable"),
     SNAPSHOT_UNREADABLE(
-            "Consumers of {} can be blocked at its next load.", "docs/operations.md#a-snapshot-stays-unavailable"),
-    STORAGE_UNAVAILABLE("Consumers of {} are blocked.", "docs/operations.md#a-ledger-stays-unavailable"),
-    POLICIES_UNRESOLVED("Consumers of {} are blocked.", "docs/operations.md#a-policy-cannot-be-resolved"),
+            "Consumers of {} can be blocked at its next load.", "docs/storage.md#a-snapshot-stays-unavailable"),
+    STORAGE_UNAVAILABLE("Consumers of {} are blocked.", "docs/storage.md#a-ledger-stays-unavailable"),
+    POLICIES_UNRESOLVED("Consumers of {} are blocked.", "docs/storage.md#a-policy-cannot-be-resolved"),
     RECOVERING("Consumers of {} are blocked.", "docs/operations.md#ackrecoverylong"),
     MESSAGES_LOST("Consumers of {} are blocked.", "docs/diagnose.md#unreadable-entries"),
     MESSAGES_UNAVAILABLE("Consumers of {} are blocked.", "docs/diagnose.md#unreadable-entries"),
@@ -42,7 +42,7 @@ enum Cause {
             "docs/diagnose.md#the-pulsar-cluster"),
     METADATA_AWAITED(
             "Loads and consumers on {a broker|some brokers} can be blocked.",
-            "docs/operations.md#the-metadata-store-does-not-serve-a-request"),
+            "docs/storage.md#the-metadata-store-does-not-serve-a-request"),
     BOOKIES_DOWN("Clients can be blocked, because {a bookie is|bookies are} down.", "docs/lost-disk.md"),
     BOOKIES_EMPTIED(
             "Confirmed messages can be lost, because {a bookie|bookies} may have come back empty.",
@@ -51,10 +51,10 @@ enum Cause {
             "Sends and loads hang or fail, except in namespaces with a smaller ensemble.",
             "docs/lost-disk.md#without-a-spare-bookie"),
     TOO_FEW_RACKS(
-            "Sends and loads hang or fail as soon as they need a new ledger.", "docs/operations.md#racks-are-missing"),
+            "Sends and loads hang or fail as soon as they need a new ledger.", "docs/storage.md#racks-are-missing"),
     CONNECTION_STUCK(
             "Reads, sends and loads on {a broker|some brokers} can hang.",
-            "docs/operations.md#a-broker-no-longer-connects-to-a-bookie"),
+            "docs/storage.md#a-broker-no-longer-connects-to-a-bookie"),
     COORDINATORS_NOT_INITIALISED("No client with transactions can start.", "docs/diagnose.md#the-pulsar-cluster"),
     COORDINATOR_STOPPED(
             "No client with transactions can start, and running ones can fail.",
@@ -63,13 +63,13 @@ enum Cause {
             "No client with transactions can start, and running ones can fail.", "docs/operations.md#ackrecoverylong"),
     COORDINATOR_FULL("Clients can time out when they begin a transaction.", "docs/operations.md#other-symptoms"),
     SNAPSHOT_SKIPPED(
-            "Consumers of {} can be blocked at the next load.", "docs/operations.md#a-snapshot-stays-unavailable"),
+            "Consumers of {} can be blocked at the next load.", "docs/storage.md#a-snapshot-stays-unavailable"),
     LEDGERS_UNREADABLE(
             "Clients that need unreadable data are blocked, now or at the next load.",
-            "docs/operations.md#a-ledger-stays-unavailable"),
+            "docs/storage.md#a-ledger-stays-unavailable"),
     METADATA_NOT_STORED(
             "{A broker|Some brokers} cannot store data of Ack Recovery, for which no client waits.",
-            "docs/operations.md#the-metadata-store-does-not-serve-a-request"),
+            "docs/storage.md#the-metadata-store-does-not-serve-a-request"),
     GUARDS_BYPASSED("Subscriptions can have defects of a stock broker again.", "docs/upgrading.md#upgrade-pulsar"),
     CERTIFICATE_EXPIRED(
             "A broker that restarts can be kept out of the cluster of Ack Recovery.",

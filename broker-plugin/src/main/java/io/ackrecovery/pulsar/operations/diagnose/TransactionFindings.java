@@ -139,7 +139,7 @@ record TransactionFindings(Observations seen, long now, Duration heldBackAfter) 
         return draft.detail("The topic is terminated, so it can never deliver these messages, or any later one.")
                 .detail("If it was migrated to a scalable topic, stream consumers also get no new message there.")
                 .lasts()
-                .section("docs/hanging.md#a-topic-is-terminated")
+                .section("docs/migrations.md#a-topic-is-terminated")
                 .step(TopicAdvice.forTerminated());
     }
 

@@ -274,7 +274,7 @@ final class AuditTable {
         long worse = report.logs().stream().filter(LogReport::isWorseOnStock).count();
         if (worse > 0) {
             waiting("Do not remove the plug-in yet. Logs with which a stock broker would do worse: " + worse);
-            plain(Advice.more("docs/operations.md#remove-the-plug-in"));
+            plain(Advice.more("docs/removal.md"));
         }
         conclude(report);
     }

@@ -178,8 +178,8 @@ public record Advice(List<Step> steps) {
     public static String sectionOf(Problem problem, boolean isRetrying) {
         return switch (problem) {
             case LOST, DAMAGED, MALFORMED -> "docs/operations.md#restore-or-skip-lost-data";
-            case UNAVAILABLE -> "docs/operations.md#a-ledger-stays-unavailable";
-            case SNAPSHOT_UNAVAILABLE -> "docs/operations.md#a-snapshot-stays-unavailable";
+            case UNAVAILABLE -> "docs/storage.md#a-ledger-stays-unavailable";
+            case SNAPSHOT_UNAVAILABLE -> "docs/storage.md#a-snapshot-stays-unavailable";
             case REFUSED, MOVED, OTHER ->
                 isRetrying
                         ? "docs/operations.md#ackrecoverystuck"

@@ -156,16 +156,16 @@ public record EndAdvice(Ruling ruling, TransactionFacts facts, Optional<String> 
     /** The section of the manual with the steps and the rarer cases, relative to the release. */
     public String section() {
         if (ruling.idMayBeReused()) {
-            return "docs/hanging.md#one-id-for-two-transactions";
+            return "docs/migrations.md#one-id-for-two-transactions";
         }
         if (facts.scalable() != ScalableState.NOT_ASSIGNED) {
-            return "docs/hanging.md#transactions-of-the-pulsar-5-client";
+            return "docs/migrations.md#transactions-of-the-pulsar-5-client";
         }
         if (facts.has(Fact.TERMINATED)) {
-            return "docs/hanging.md#a-topic-is-terminated";
+            return "docs/migrations.md#a-topic-is-terminated";
         }
         if (facts.isUnassigned()) {
-            return "docs/hanging.md#ids-from-another-pulsar-cluster";
+            return "docs/migrations.md#ids-from-another-pulsar-cluster";
         }
         return facts.is(Fact.IN_DOUBT) ? "docs/hanging.md#transactions-in-doubt" : "docs/hanging.md#find-and-end-them";
     }

@@ -10,7 +10,7 @@ import java.util.List;
  */
 public record NewLedgerAdvice(int writable, int readOnly, int down) {
 
-    public static final String SECTION = "docs/operations.md#a-disk-is-full";
+    public static final String SECTION = "docs/storage.md#a-disk-is-full";
 
     public static final Step FREE_SPACE = Step.of("Check the disks of each read-only bookie. If one is full, enlarge it"
             + " or free space, but delete no file of the bookie. The bookie then becomes writable by itself.");

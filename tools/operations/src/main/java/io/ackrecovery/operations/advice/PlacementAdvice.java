@@ -5,7 +5,7 @@ import io.ackrecovery.operations.advice.Advice.Step;
 /** The part of {@link Advice} for when no ledger can be created, although enough bookies are writable. */
 public final class PlacementAdvice {
 
-    public static final String RACKS = "docs/operations.md#racks-are-missing";
+    public static final String RACKS = "docs/storage.md#racks-are-missing";
 
     private PlacementAdvice() {}
 

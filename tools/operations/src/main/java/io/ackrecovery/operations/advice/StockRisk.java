@@ -2,11 +2,11 @@ package io.ackrecovery.operations.advice;
 
 /** What a stock broker does worse with a log that the plug-in loads, and the advice before a removal. */
 public enum StockRisk {
-    GAP("reads the skipped gap in an endless loop", "Clear the gap, see docs/operations.md#remove-the-plug-in"),
+    GAP("reads the skipped gap in an endless loop", "Clear the gap, see docs/removal.md"),
     GAP_AT_END(
             "reads the skipped gap in an endless loop",
             "The log ends with it, so first let a consumer acknowledge one more message in a transaction. Then clear the"
-                    + " gap, see docs/operations.md#remove-the-plug-in"),
+                    + " gap, see docs/removal.md"),
     SHARED_LOG(
             "lets two subscriptions replay and trim this log, and can block a replay thread for good",
             "Rename one of them, see docs/operations.md#subscriptions-with-the-same-log-name"),

@@ -17,7 +17,7 @@ public record TieredStorageAdvice(String storage) {
 
     private static final String SHARED =
             "All buckets share the broker's offloader threads, so one that hangs holds up the"
-                    + " others: docs/operations.md#a-bucket-hangs.";
+                    + " others: docs/storage.md#a-bucket-hangs.";
 
     /** For a read that has not failed. A healthy one can take long, too. */
     public static Step whileWaiting() {
