@@ -22,7 +22,7 @@ import org.apache.commons.lang3.exception.ExceptionUtils;
 import org.apache.pulsar.client.api.PulsarClientException;
 
 /**
- * Reads the snapshots of transaction buffers, one at a time in each namespace: Pulsar 4 has one reader per namespace, and two reads at the
+ * Reads the snapshots of transaction buffers, one at a time in each namespace: some releases have one reader per namespace, and two reads at the
  * same time can take each other's snapshots. Thread-safe.
  *
  * <p>A read that finds no snapshot has brought Pulsar's tables up to date. It also answers the topics that were waiting

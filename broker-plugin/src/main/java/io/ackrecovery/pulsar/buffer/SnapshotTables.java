@@ -18,7 +18,7 @@ final class SnapshotTables {
 
     private SnapshotTables() {}
 
-    /** With segments on Pulsar 5, the second read of {@link #findAbsent} could create the topic of the older format. */
+    /** With segments, the second read of {@link #findAbsent} could create the topic of the older format. */
     static boolean canShare(AbortedTxnProcessor processor) {
         return Compatibility.ofBroker().supports(Feature.SHARED_SNAPSHOT_READS)
                 && (StockInternals.hasOneSnapshotTable() || processor instanceof SingleSnapshotAbortedTxnProcessorImpl);

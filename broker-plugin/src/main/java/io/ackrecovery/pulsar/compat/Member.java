@@ -159,7 +159,6 @@ enum Member {
         static final String SNAPSHOT_TABLE = TRANSACTION + "buffer.impl.TableView";
         static final String SINGLE_PROCESSOR = TRANSACTION + "buffer.impl.SingleSnapshotAbortedTxnProcessorImpl";
         static final String SEGMENT_PROCESSOR = TRANSACTION + "buffer.impl.SnapshotSegmentAbortedTxnProcessorImpl";
-        static final String PROCESSOR_SINCE_5 = TRANSACTION + "buffer.impl.AbstractSnapshotAbortedTxnProcessor";
         static final String SUBSCRIPTION = "org.apache.pulsar.broker.service.persistent.PersistentSubscription";
         static final String COORDINATORS = "org.apache.pulsar.broker.TransactionMetadataStoreService";
         static final String COORDINATOR_PROVIDER =
@@ -199,28 +198,32 @@ enum Member {
     }
 
     /**
-     * Only some releases let plain messages wait for a recovery. Pulsar 5 has a table of snapshots for each thread,
-     * and batch reads. Pulsar 4.0 cannot migrate its metadata store.
+     * Only some releases let plain messages wait for a recovery, have a table of snapshots for each thread, read in
+     * batches, or can migrate their metadata store. Pulsar backports such changes one by one, so each is recognized by
+     * something that came with it.
      */
     boolean isNeeded(ClassLoader pulsar) {
         return switch (this) {
-            case SNAPSHOT_TABLE -> !hasClass(pulsar, Owner.PROCESSOR_SINCE_5);
-            case SNAPSHOT_THREADS, SNAPSHOT_TABLE_OF_THREAD, READ_LATEST_SNAPSHOT ->
-                hasClass(pulsar, Owner.PROCESSOR_SINCE_5);
+            case SNAPSHOT_TABLE -> !hasTableForEachThread(pulsar);
+            case SNAPSHOT_THREADS, SNAPSHOT_TABLE_OF_THREAD, READ_LATEST_SNAPSHOT -> hasTableForEachThread(pulsar);
             case STORE_WAITING_MESSAGE, SOURCE_STORE, TARGET_STORE -> hasClass(pulsar, owner);
-            case BATCH_READS -> hasMethod(pulsar, Owner.LEDGER_CONFIG, "isBatchReadEnabled");
+            case BATCH_READS -> hasMethod(pulsar, Owner.LEDGER_CONFIG, "isBatchReadEnabled", 0);
             default -> true;
         };
+    }
+
+    private static boolean hasTableForEachThread(ClassLoader pulsar) {
+        return hasMethod(pulsar, Owner.SNAPSHOT_SERVICE, "getTableView", 1);
     }
 
     private static boolean hasClass(ClassLoader pulsar, String name) {
         return pulsar.getResource(name.replace('.', '/') + ".class") != null;
     }
 
-    private static boolean hasMethod(ClassLoader pulsar, String owner, String name) {
+    private static boolean hasMethod(ClassLoader pulsar, String owner, String name, int parameters) {
         try {
             return Stream.of(Class.forName(owner, false, pulsar).getMethods())
-                    .anyMatch(method -> method.getName().equals(name));
+                    .anyMatch(method -> method.getName().equals(name) && method.getParameterCount() == parameters);
         } catch (ClassNotFoundException | LinkageError missing) {
             return false;
         }

@@ -136,7 +136,7 @@ public final class StockInternals {
     }
 
     /**
-     * As Pulsar 5's own provider does. Its entry cache would otherwise parse each entry as a message, and log the
+     * As Pulsar's own provider does, where the setting exists. The entry cache would otherwise parse each entry as a message, and log the
      * failure.
      */
     public static void storesNoMessages(ManagedLedgerConfig log) {
@@ -144,7 +144,7 @@ public final class StockInternals {
             ManagedLedgerConfig.class
                     .getMethod("setPulsarMessageEntries", boolean.class)
                     .invoke(log, false);
-        } catch (NoSuchMethodException earlierLine) {
+        } catch (NoSuchMethodException earlierRelease) {
             // Its cache parses nothing.
         } catch (ReflectiveOperationException failed) {
             throw new IllegalStateException("cannot call setPulsarMessageEntries of ManagedLedgerConfig", failed);
@@ -188,13 +188,13 @@ public final class StockInternals {
                 : ((Map<TxnID, Position>) read(Member.ABORT_MARKERS, processor)).values();
     }
 
-    /** Pulsar 4 has one table of snapshots for all threads, and Pulsar 5 one for each. */
+    /** Whether all threads share one table of snapshots. Later releases have one for each thread. */
     public static boolean hasOneSnapshotTable() {
         return PULSAR.has(Member.SNAPSHOT_TABLE);
     }
 
     /**
-     * On Pulsar 4, the snapshots that this service has read so far, by topic.
+     * With {@link #hasOneSnapshotTable}, the snapshots that this service has read so far, by topic.
      *
      * @param service a {@code SystemTopicTxnBufferSnapshotService}, to which only one provider may link
      */
@@ -202,7 +202,7 @@ public final class StockInternals {
         return (Map<String, ?>) read(Member.READ_SNAPSHOTS, read(Member.SNAPSHOT_TABLE, service));
     }
 
-    /** On Pulsar 5, brings the table of the namespace's thread up to date on that thread, and returns its snapshots. */
+    /** With a table for each thread, brings that of the namespace's thread up to date, and returns its snapshots. */
     public static CompletableFuture<Map<String, ?>> latestSnapshots(
             PulsarService broker, Object service, TopicName topic) {
         Executor thread = ((OrderedScheduler) call(Member.SNAPSHOT_THREADS, broker)).chooseThread(topic.getNamespace());

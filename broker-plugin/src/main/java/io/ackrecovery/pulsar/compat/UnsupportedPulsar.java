@@ -11,12 +11,15 @@ import org.apache.pulsar.PulsarVersion;
 public final class UnsupportedPulsar {
 
     /** The oldest supported patch release of each line. */
-    static final String OLDEST = "4.0.8, 4.2.4 or 5.0.1";
+    static final String OLDEST = "4.0.8, 4.2.4 or 5.0.0";
 
     /** The releases that the tests run on. */
     static final List<String> TESTED = List.of("4.0.8", "4.2.4", "5.0.1", "5.0.2");
 
     private static final Pattern VERSION = Pattern.compile("(\\d+\\.\\d+)\\.(\\d+)");
+
+    /** These come before the release whose number they have. */
+    private static final Pattern MILESTONE = Pattern.compile("-(M\\d|preview)");
 
     private UnsupportedPulsar() {}
 
@@ -48,6 +51,7 @@ public final class UnsupportedPulsar {
     public static boolean isSupported(String version) {
         Matcher release = VERSION.matcher(version);
         return release.lookingAt()
+                && !MILESTONE.matcher(version).find()
                 && VERSION.matcher(OLDEST)
                         .results()
                         .anyMatch(oldest -> oldest.group(1).equals(release.group(1))

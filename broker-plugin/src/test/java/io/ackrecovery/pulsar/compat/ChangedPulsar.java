@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.compat;
 
 import java.io.IOException;
+import java.lang.invoke.MethodType;
 import java.util.List;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassWriter;
@@ -17,7 +18,12 @@ final class ChangedPulsar extends ClassLoader {
     private final String name;
 
     ChangedPulsar(Member member) throws IOException {
-        super(ChangedPulsar.class.getClassLoader());
+        this(member, ChangedPulsar.class.getClassLoader());
+    }
+
+    /** @param base a release in which other classes may be changed */
+    ChangedPulsar(Member member, ClassLoader base) throws IOException {
+        super(base);
         this.member = member;
         name = member == Member.BUFFER_CONSTRUCTOR
                 ? "<init>"
@@ -55,6 +61,12 @@ final class ChangedPulsar extends ClassLoader {
             field.signature = signature;
             field.desc = signature.replaceAll("<.*>", "");
         }
+        return this;
+    }
+
+    ChangedPulsar addMethod(String method, Class<?> result, Class<?>... parameters) {
+        String descriptor = MethodType.methodType(result, parameters).toMethodDescriptorString();
+        owner.methods.add(new MethodNode(Opcodes.ACC_PUBLIC, method, descriptor, null, null));
         return this;
     }
 

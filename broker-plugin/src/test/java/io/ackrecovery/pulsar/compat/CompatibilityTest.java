@@ -13,7 +13,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.Stream;
+import org.apache.bookkeeper.common.util.OrderedScheduler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -86,22 +88,32 @@ class CompatibilityTest {
                 .contains("is off: " + member.feature, member.toString());
     }
 
+    /** As in 4.0.10 to 4.0.13, which have this change without the later ones of the processors. */
     @Test
-    void aPulsar5WithoutTablesForEachThreadSharesNoReads() {
-        ClassLoader withClassFile = new ClassLoader(getClass().getClassLoader()) {
-            @Override
-            public URL getResource(String name) {
-                return super.getResource(name.replace("AbstractSnapshotAbortedTxnProcessor", "TableView"));
-            }
-        };
+    void aBackportOfTablesForEachThreadSharesReads() throws IOException {
+        ClassLoader pulsar = new ChangedPulsar(Member.SNAPSHOT_THREADS, withTablesForEachThread())
+                .remove()
+                .addMethod("getTransactionSnapshotRecoverExecutorProvider", OrderedScheduler.class);
 
-        assertThat(start(withClassFile))
+        assertThat(start(pulsar)).isEmpty();
+        assertThat(new Compatibility(pulsar).has(Member.SNAPSHOT_TABLE_OF_THREAD))
+                .isTrue();
+        assertThat(new Compatibility(pulsar).has(Member.SNAPSHOT_TABLE)).isFalse();
+    }
+
+    @Test
+    void tablesForEachThreadWithoutThoseThreadsShareNoReads() throws IOException {
+        assertThat(start(withTablesForEachThread()))
                 .singleElement()
                 .asString()
-                .contains(
-                        "is off: " + Feature.SHARED_SNAPSHOT_READS,
-                        Member.SNAPSHOT_THREADS.toString(),
-                        Member.SNAPSHOT_TABLE_OF_THREAD.toString());
+                .contains("is off: " + Feature.SHARED_SNAPSHOT_READS)
+                .endsWith("lacks " + Member.SNAPSHOT_THREADS);
+    }
+
+    private static ClassLoader withTablesForEachThread() throws IOException {
+        return new ChangedPulsar(Member.SNAPSHOT_TABLE)
+                .remove()
+                .addMethod("getTableView", Object.class, ScheduledExecutorService.class);
     }
 
     @Test
@@ -164,9 +176,9 @@ class CompatibilityTest {
 
     @Test
     void onlyLaterPatchesOfTheTestedLinesAreSupported() {
-        assertThat(List.of("4.0.1", "4.0.8", "4.0.10.3", "4.1.9", "5.0.2-SNAPSHOT", "unknown"))
+        assertThat(List.of("4.0.1", "4.0.8", "4.0.10.3", "4.1.9", "5.0.0-M2", "5.0.0", "5.0.2-SNAPSHOT", "unknown"))
                 .filteredOn(UnsupportedPulsar::isSupported)
-                .containsExactly("4.0.8", "4.0.10.3", "5.0.2-SNAPSHOT");
+                .containsExactly("4.0.8", "4.0.10.3", "5.0.0", "5.0.2-SNAPSHOT");
     }
 
     /** The refusals and warnings of all providers. */

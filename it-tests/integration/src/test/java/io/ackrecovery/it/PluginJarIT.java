@@ -95,7 +95,7 @@ class PluginJarIT {
                     .hasMessage(
                             "Ack Recovery does not support Pulsar " + PulsarVersion.getVersion() + ", which lacks "
                                     + lacking
-                                    + ": use Pulsar 4.0.8, 4.2.4 or 5.0.1 (older patch releases are not supported), upgrade"
+                                    + ": use Pulsar 4.0.8, 4.2.4 or 5.0.0 (older patch releases are not supported), upgrade"
                                     + " Ack Recovery, or remove the plug-in's TransactionPendingAckStoreProvider from broker.conf");
         }
     }
