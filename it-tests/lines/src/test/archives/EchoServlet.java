@@ -22,9 +22,9 @@ public final class EchoServlet extends GenericServlet implements AdditionalServl
         return this;
     }
 
-    // Only 4.0: public org.eclipse.jetty.servlet.ServletHolder getServletHolder() {
-    // Only 4.0:     return new org.eclipse.jetty.servlet.ServletHolder(this);
-    // Only 4.0: }
+    // Jetty 9: public org.eclipse.jetty.servlet.ServletHolder getServletHolder() {
+    // Jetty 9:     return new org.eclipse.jetty.servlet.ServletHolder(this);
+    // Jetty 9: }
 
     @Override
     public void service(ServletRequest request, ServletResponse response) throws IOException {

@@ -74,7 +74,8 @@ class AuditHangingIT {
                 OperatorShell shell = new OperatorShell(folder, broker.getWebServiceAddress());
                 // The overdue one first, while its coordinator is not loaded.
                 for (int i = found.size() - 1; i >= 0; i--) {
-                    if (Release.isAtLeast("5.0.2") && summary(found.get(i)).startsWith("stuck_aborting")) {
+                    if (Release.skipsOnlyDeletedTopics()
+                            && summary(found.get(i)).startsWith("stuck_aborting")) {
                         // The coordinator finishes this abort when it has loaded.
                         long stuck = left.get(i).getLeastSigBits();
                         Pause.until(() -> !Coordinators.of(broker).unfinished(0).contains(stuck));
@@ -153,7 +154,7 @@ class AuditHangingIT {
             TxnID lateAck = cases.acknowledgeAfterAbort(TOPIC + "late-ack");
             TxnID lateMessage = cases.sendAfterCommit(TOPIC + "late-message");
             TxnID stuck = cases.sendAndDeleteNamespace(TOPIC + "survivor", "public/deleted", HOUR);
-            if (Release.isAtLeast("5.0.2")) {
+            if (Release.skipsOnlyDeletedTopics()) {
                 // These releases leave out a deleted namespace, so only an interrupted abort stays.
                 coordinators.update(stuck, TxnStatus.OPEN, TxnStatus.ABORTING);
                 broker.loaded(TOPIC + "survivor").getTransactionBuffer().abortTxn(stuck, -1);

@@ -2,6 +2,7 @@ package io.ackrecovery.lines;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.DirectSubscription;
@@ -34,7 +35,6 @@ import org.apache.pulsar.transaction.common.exception.TransactionConflictExcepti
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Commits cumulative acknowledgements that do not move the mark-delete position of the subscription. */
@@ -230,9 +230,9 @@ class CumulativeCommitIT {
 
     /** The control for the tests of passed positions. Has its own cluster, because a stock broker can hang at the logs of other tests. */
     @Test
-    @EnabledIfSystemProperty(named = "ackrecovery.pulsar", matches = "5\\.0\\..*")
     @Tag("control")
     void aStockBrokerRefusesBoth() throws Exception {
+        assumeTrue(Release.failsACommitThatTheCursorRefuses());
         String skipped = "persistent://public/default/skipped-stock";
         String firstBatch = "persistent://public/default/first-batch-stock";
         try (BrokerCluster cluster = new BrokerCluster();
@@ -240,7 +240,7 @@ class CumulativeCommitIT {
                 Consumer<Integer> consumer = stock.client().subscribe(skipped, SubscriptionType.Failover)) {
             assertThatThrownBy(() -> commitAfterSkip(stock, consumer)).hasMessageContaining(REFUSED);
             Transaction refused = acknowledgePartOfFirstBatch(stock, firstBatch);
-            if (Release.isAtLeast("5.0.2")) {
+            if (Release.marksAPartOfALedgersFirstBatch()) {
                 TransactionClient.commit(refused);
             } else {
                 assertThatThrownBy(() -> TransactionClient.commit(refused)).hasMessageContaining(REFUSED);

@@ -20,13 +20,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Pulsar 4 terminates a topic without the lock of its metadata, so it can overtake the write of the plug-in's property. */
+/** Before 5.0.2, Pulsar terminates a topic without the lock of its metadata, so it can overtake the write of the plug-in's property. */
 @ExtendWith(SharedCluster.class)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 class EarlyTerminationIT {
 
     private static final String TOPIC = "persistent://public/default/terminated-early";
-    private static final boolean WAITS_FOR_THE_WRITE = Release.isAtLeast("5.0.2");
+    private static final boolean WAITS_FOR_THE_WRITE = Release.terminatesAfterOtherWrites();
 
     @Test
     void aTerminationThatMeetsTheWriteCanBeRepeated(BrokerCluster cluster) throws Exception {

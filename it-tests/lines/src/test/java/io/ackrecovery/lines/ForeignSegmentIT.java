@@ -35,7 +35,7 @@ class ForeignSegmentIT {
         try (BrokerCluster cluster = new BrokerCluster()) {
             try (RunningBroker stock = cluster.run(BrokerCluster.STOCK, ForeignSegmentIT::configure)) {
                 fillASegment(stock);
-                if (Release.isAtLeast("5.0.2")) {
+                if (Release.readsSegmentsWithoutTheCache()) {
                     await(loadWithoutTheCache(stock));
                 } else {
                     assertThatThrownBy(() -> await(loadWithoutTheCache(stock))).hasStackTraceContaining(DEFECT);
@@ -44,7 +44,7 @@ class ForeignSegmentIT {
             try (RunningBroker broker = cluster.run(BrokerCluster.OURS, ForeignSegmentIT::configure);
                     LogLines lines = new LogLines()) {
                 CompletableFuture<Void> loaded = loadWithoutTheCache(broker);
-                if (!Release.isAtLeast("5.0.2")) {
+                if (!Release.readsSegmentsWithoutTheCache()) {
                     Pause.until(() -> lines.all().stream().anyMatch(line -> line.contains(DEFECT)));
 
                     new RecoveryResource(

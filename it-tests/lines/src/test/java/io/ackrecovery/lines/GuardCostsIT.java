@@ -177,7 +177,7 @@ class GuardCostsIT {
         CompletableFuture<Void> abort = end(orders.subscription(), rival, TxnAction.ABORT);
         held.releaseAfterRequests();
 
-        if (Release.isAtLeast("5.0.2")) {
+        if (Release.endsTransactionsOnTheHandlesThread()) {
             await(abort);
         } else {
             assertThatThrownBy(() -> await(abort)).hasCauseInstanceOf(ServiceUnitNotReadyException.class);
@@ -213,7 +213,7 @@ class GuardCostsIT {
     /** Takes the steps of a commit one by one, without the requests that the broker itself sends. */
     @Test
     void aMovingTopicAddsNoMarkersToTheOtherTopics() throws Exception {
-        assumeFalse(Release.isAtLeast("5.0.2"), "the guard is off");
+        assumeFalse(Release.skipsOnlyDeletedTopics(), "the guard is off");
         String staying = "persistent://public/default/staying";
         String moving = "persistent://public/moving/orders";
         broker.broker().getAdminClient().namespaces().createNamespace("public/moving");

@@ -170,8 +170,8 @@ class GuardsIT {
 
     private static boolean isInThisRelease(String defect) {
         return switch (defect) {
-            case "commit-behind-cursor" -> Release.isAtLeast("5.0.0");
-            case "skipped-topic" -> !Release.isAtLeast("5.0.2");
+            case "commit-behind-cursor" -> Release.failsACommitThatTheCursorRefuses();
+            case "skipped-topic" -> !Release.skipsOnlyDeletedTopics();
             default -> true;
         };
     }

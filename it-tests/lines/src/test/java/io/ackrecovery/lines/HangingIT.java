@@ -262,7 +262,7 @@ class HangingIT {
 
     @Test
     void laterReleasesLeaveOutADeletedNamespaceByThemselves() throws Exception {
-        assumeTrue(Release.isAtLeast("5.0.2"));
+        assumeTrue(Release.skipsOnlyDeletedTopics());
         TxnID transaction = cases.sendAndDeleteNamespace(FAR + "survivor", "public/deleted", HOUR);
 
         near.broker().getTransactionMetadataStoreService().endTransactionForTimeout(transaction);
@@ -273,7 +273,7 @@ class HangingIT {
 
     @Test
     void thePrintedCommandGivesUpADeletedNamespace() throws Exception {
-        assumeFalse(Release.isAtLeast("5.0.2"));
+        assumeFalse(Release.skipsOnlyDeletedTopics());
         TxnID transaction = cases.sendAndDeleteNamespace(FAR + "survivor", "public/deleted", HOUR);
         cases.disown("public/deleted", near, far);
         near.broker().getTransactionMetadataStoreService().endTransactionForTimeout(transaction);

@@ -2,6 +2,7 @@ package io.ackrecovery.lines;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import ch.qos.logback.classic.Level;
 import io.ackrecovery.it.support.BrokerCluster;
@@ -39,6 +40,7 @@ class LostLedgerIT {
     @EnabledIfSystemProperty(named = "ackrecovery.pulsar", matches = "4\\.2\\..*")
     @Tag("control")
     void aStockBrokerRetriesTheLostLedgerAndBlocksOtherTopics() throws Exception {
+        assumeFalse(Release.failsAPendingAckReplayAtALoss());
         try (BrokerCluster cluster = new BrokerCluster()) {
             long lost = writeLogsAndLoseALedger(cluster, BrokerCluster.STOCK);
             try (RunningBroker stock = cluster.run(BrokerCluster.STOCK)) {

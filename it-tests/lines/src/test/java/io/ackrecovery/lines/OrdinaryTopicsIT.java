@@ -64,10 +64,10 @@ class OrdinaryTopicsIT {
             CompletableFuture.allOf(loads.toArray(CompletableFuture<?>[]::new)).get();
 
             assertNothingIsDelivered(client, fresh);
-            // Pulsar 4 needs a read for the first topic, one for the ordinary ones, and one for the fresh one.
-            // Pulsar 5 needs two for the ordinary ones, and shares none with segments.
-            int onPulsar5 = ourSegments ? TOPICS + 2 : 4;
-            int reads = Release.isAtLeast("5.0.0") ? onPulsar5 : 3;
+            // One table needs a read for the first topic, one for the ordinary ones, and one for the fresh one.
+            // Tables for each thread need two for the ordinary ones, and share none with segments.
+            int withMoreTables = ourSegments ? TOPICS + 2 : 4;
+            int reads = Release.hasSnapshotTablesForEachThread() ? withMoreTables : 3;
             int formats = stockSegments == ourSegments ? 1 : 2;
             assertThat(readers.catchUps() - before).isEqualTo(reads * formats);
             assertThat(Compatibility.ofBroker().unsupportedParts(Feature.BUFFER_RECOVERY))

@@ -1,10 +1,23 @@
 package io.ackrecovery.lines;
 
-import java.lang.module.ModuleDescriptor.Version;
-import org.apache.pulsar.PulsarVersion;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 
-/** The release of Pulsar under test. The tests go by its number, so that they can check how the plug-in decides. */
+/**
+ * What the release of Pulsar under test does. Pulsar backports its changes one by one, so a version number cannot say
+ * that. Each answer comes from a name that the change has brought into Pulsar's class file, and never from the plug-in.
+ * The tests expect the behaviour that goes with the answer, so a wrong answer fails them.
+ */
 public final class Release {
+
+    private static final String BROKER = "org/apache/pulsar/broker/";
+    private static final String HANDLE = BROKER + "transaction/pendingack/impl/PendingAckHandleImpl";
+    private static final String STORE = BROKER + "transaction/pendingack/impl/MLPendingAckStore";
+    private static final String BUFFER = BROKER + "transaction/buffer/impl/TopicTransactionBuffer";
+    private static final String LEDGERS = "org/apache/bookkeeper/mledger/impl/";
+    private static final String CURSOR = LEDGERS + "ManagedCursorImpl";
 
     private Release() {}
 
@@ -18,7 +31,87 @@ public final class Release {
         return "(?m)^(" + status + ") " + (isDefault() ? "" : "(?!.*is tested with)");
     }
 
-    public static boolean isAtLeast(String version) {
-        return Version.parse(PulsarVersion.getVersion()).compareTo(Version.parse(version)) >= 0;
+    /** Whether the end of a transaction waits for a topic that no broker serves, and leaves out a deleted one. */
+    public static boolean skipsOnlyDeletedTopics() {
+        return names(BROKER + "transaction/buffer/impl/TransactionBufferHandlerImpl", "TopicDoesNotExistException");
+    }
+
+    /** Whether the commit of a cumulative acknowledgement waits for its mark-delete, and fails with it. */
+    public static boolean failsACommitThatTheCursorRefuses() {
+        return names(HANDLE, "acknowledgeMessageAsync");
+    }
+
+    /** Otherwise the thread that has written the end applies it. */
+    public static boolean endsTransactionsOnTheHandlesThread() {
+        return names(HANDLE, "thenRunAsync");
+    }
+
+    /** Otherwise it repeats the read forever. */
+    public static boolean failsAPendingAckReplayAtALoss() {
+        return names(STORE + "$FillEntryQueueCallback", "takeReadFailure");
+    }
+
+    public static boolean endsReplaysAtAnUnload() {
+        return names(STORE + "$PendingAckReplay", "stopReplay");
+    }
+
+    public static boolean finishesBuffersOnTheSnapshotThread() {
+        return names(BUFFER, "submitRecoveryReplay");
+    }
+
+    public static boolean queuesPlainMessagesDuringARecovery() {
+        return names(BUFFER, "PendingAddEntryTask");
+    }
+
+    public static boolean hasSnapshotTablesForEachThread() {
+        return names(BROKER + "service/SystemTopicTxnBufferSnapshotService", "ThreadLocal");
+    }
+
+    public static boolean readsSegmentsWithoutTheCache() {
+        return names(LEDGERS + "ReadOnlyManagedLedgerImpl", "initializeLastConfirmedEntry");
+    }
+
+    public static boolean terminatesAfterOtherWrites() {
+        return names(LEDGERS + "ManagedLedgerImpl", "pendingTermination");
+    }
+
+    public static boolean marksAPartOfALedgersFirstBatch() {
+        return names(CURSOR, "moveForwardPosition");
+    }
+
+    public static boolean protectsCursorsFromFormerOwners() {
+        return names(CURSOR, "adoptCursorInfoIfNotOlder");
+    }
+
+    public static boolean storesWhetherACursorIsIdle() {
+        return names(CURSOR, "idlePersisted");
+    }
+
+    public static boolean ignoresReadsFromBeforeARedelivery() {
+        return names(BROKER + "service/persistent/PersistentDispatcherSingleActiveConsumer", "readOpEpoch");
+    }
+
+    /** Whether the filter for interceptors reads a request's body only when asked, and hands out one stream of it. */
+    public static boolean readsEachBodyOnDemand() {
+        return names(BROKER + "web/RequestWrapper", "inputStream");
+    }
+
+    public static boolean asksServletsForAJettyHolder() {
+        return names(BROKER + "web/plugin/servlet/AdditionalServlet", "getServletHolder");
+    }
+
+    public static boolean interceptsJakartaRequests() {
+        return names(BROKER + "intercept/BrokerInterceptor", "jakarta/servlet");
+    }
+
+    private static boolean names(String type, String name) {
+        try (InputStream code = ClassLoader.getSystemResourceAsStream(type + ".class")) {
+            if (code == null) {
+                throw new IllegalStateException("This release of Pulsar lacks " + type + ": adapt " + Release.class);
+            }
+            return new String(code.readAllBytes(), StandardCharsets.ISO_8859_1).contains(name);
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
     }
 }

@@ -45,8 +45,8 @@ class RemediesIT {
     Stream<DynamicTest> onStock() {
         return table(row -> {
             assumeTrue(
-                    Release.isAtLeast("5.0.0") || !row.name().endsWith("an unload"),
-                    "on Pulsar 4, an unload can leave a replay waiting forever");
+                    Release.endsReplaysAtAnUnload() || !row.name().endsWith("an unload"),
+                    "in this release, an unload can leave a replay waiting forever");
             try (FaultScene scene = new FaultScene(BrokerCluster.STOCK, conf -> {})) {
                 playAndReset(row, scene, false);
             }

@@ -105,7 +105,7 @@ class SeekRepairIT {
 
             assertThat(broker.client().deliveredBeforeNext(consumer)).hasSize(COMPACTED + RECENT);
             // A stock 5.0 fails this commit too, and also each repetition.
-            assertThat(commit.isCompletedExceptionally()).isEqualTo(Release.isAtLeast("5.0.0"));
+            assertThat(commit.isCompletedExceptionally()).isEqualTo(Release.failsACommitThatTheCursorRefuses());
             if (commit.isCompletedExceptionally()) {
                 broker.client().end(transaction.getTxnID(), true);
             }

@@ -155,7 +155,7 @@ class StockCoordinatorIT {
 
     private void assertCommits(Transaction transaction, String name) throws Exception {
         assertThat(namespace.isAcquired(stock)).as("the namespace has an owner").isFalse();
-        if (Release.isAtLeast("5.0.2")) {
+        if (Release.skipsOnlyDeletedTopics()) {
             // Pulsar itself would wait.
             namespace.place(stock, MovableNamespace.HERE);
         }

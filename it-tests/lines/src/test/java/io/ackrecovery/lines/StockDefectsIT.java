@@ -5,6 +5,7 @@ import static io.ackrecovery.lines.CompactedKeys.RECEIVER_QUEUE;
 import static io.ackrecovery.lines.CompactedKeys.RECENT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.ForeignOwner;
@@ -55,7 +56,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -121,18 +121,14 @@ class StockDefectsIT {
         return load.isDone() && !load.isCompletedExceptionally();
     }
 
-    /** An untested release is compared with the last one before it. */
+    /** The table's first release has the loop in subscriptions, and its last one has Pulsar's fix. */
     private static String statedFor(LostLedger kind) throws IOException {
         List<List<String>> table = Files.readAllLines(Path.of("../../../docs/changes-to-pulsar.md")).stream()
                 .dropWhile(line -> !line.startsWith("| stock Pulsar |"))
                 .takeWhile(line -> line.startsWith("|"))
                 .map(line -> List.of(line.split(" *\\| *")))
                 .toList();
-        return table.stream()
-                .skip(2)
-                .filter(row -> Release.isAtLeast(row.get(1)))
-                .reduce((earlier, later) -> later)
-                .orElseThrow()
+        return table.get(Release.failsAPendingAckReplayAtALoss() ? table.size() - 1 : 2)
                 .get(table.get(0).indexOf(kind.name().toLowerCase(Locale.ROOT)));
     }
 
@@ -183,10 +179,9 @@ class StockDefectsIT {
         }
     }
 
-    /** Later lines ignore the result of the older read. */
     @Test
-    @EnabledIfSystemProperty(named = "ackrecovery.pulsar", matches = "4\\.0\\..*")
     void skipsMessagesIfARedeliveryIsRequestedDuringARead() throws Throwable {
+        assumeFalse(Release.ignoresReadsFromBeforeARedelivery());
         String topic = "persistent://public/default/skipped-by-redelivery";
         try (Consumer<Integer> consumer = stock.client().subscribe(topic, SubscriptionType.Failover)) {
             stock.client().produce(topic, 0, 1);
@@ -238,7 +233,7 @@ class StockDefectsIT {
         }
     }
 
-    /** Since 5.0, a cursor that was stored without consumers becomes dirty when one connects. */
+    /** Since 5.0.1, a cursor that was stored without consumers becomes dirty when one connects. */
     @Test
     void skipsCompactedKeysAtTheFirstFlushOfACursorThatWasIdle() throws Exception {
         String topic = "persistent://public/default/idle-compacted";
@@ -251,7 +246,7 @@ class StockDefectsIT {
             CompactedKeys.flush(stock.subscription(topic).getCursor());
 
             assertThat(stock.client().deliveredBeforeNext(consumer))
-                    .hasSize((Release.isAtLeast("5.0.0") ? RECEIVER_QUEUE : COMPACTED) + RECENT);
+                    .hasSize((Release.storesWhetherACursorIsIdle() ? RECEIVER_QUEUE : COMPACTED) + RECENT);
         }
     }
 
@@ -339,7 +334,7 @@ class StockDefectsIT {
             // As after a crash of the new owner.
             try (Consumer<Integer> consumer = stock.client().subscribe(topic)) {
                 assertThat(stock.client().deliveredBeforeNext(consumer).contains(2))
-                        .isEqualTo(!Release.isAtLeast("5.0.2"));
+                        .isEqualTo(!Release.protectsCursorsFromFormerOwners());
             }
         }
     }

@@ -184,7 +184,7 @@ class TopicRecoveryIT {
 
     @Test
     void plainMessagesThatWaitedForTheStopKeepTheirPlace() throws Exception {
-        assumeTrue(Release.isAtLeast("5.0.2"), "earlier releases let plain messages overtake");
+        assumeTrue(Release.queuesPlainMessagesDuringARecovery(), "earlier releases let plain messages overtake");
         commitInSecondLedger();
         loseFirstLedger(topic);
         snapshots.hold();

@@ -112,7 +112,7 @@ class UnavailableTopicIT {
         Namespaces namespaces = owner.broker().getAdminClient().namespaces();
         namespaces.createNamespace(namespace);
         assertCommitIsSentOnce(owner, topic);
-        assumeFalse(Release.isAtLeast("5.0.2"), "Pulsar skips no request, as GuardsIT shows on a stock broker");
+        assumeFalse(Release.skipsOnlyDeletedTopics(), "Pulsar skips no request, as GuardsIT shows on a stock broker");
 
         Transaction transaction = client.begin();
         client.produce(topic, transaction, 1, 2);
@@ -150,8 +150,8 @@ class UnavailableTopicIT {
             Transaction transaction = broker.client().begin();
             broker.client().produce(topic, transaction, 0, 1);
             broker.broker().getAdminClient().topics().delete(topic, true);
-            // Since 5.0.2, Pulsar itself waits for the bundle.
-            broker.setBundleActive(topic, Release.isAtLeast("5.0.2"));
+            // With that correction, Pulsar itself waits for the bundle.
+            broker.setBundleActive(topic, Release.skipsOnlyDeletedTopics());
 
             assertThat(transaction.commit()).succeedsWithin(Duration.ofSeconds(15));
             broker.setBundleActive(topic, true);

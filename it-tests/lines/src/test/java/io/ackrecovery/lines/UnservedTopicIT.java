@@ -73,7 +73,7 @@ class UnservedTopicIT {
 
             CompletableFuture<Void> ended = end(broker, transaction, commit);
 
-            if (Release.isAtLeast("5.0.2")) {
+            if (Release.skipsOnlyDeletedTopics()) {
                 // Pulsar itself waits.
                 OperatorShell shell = new OperatorShell(folder, broker.broker().getWebServiceAddress());
                 awaitRetries(broker);
@@ -164,7 +164,7 @@ class UnservedTopicIT {
                 assertThat(held.requestUpTo(held.begin(), 1)).failsWithin(Pause.TIMEOUT);
             }
             boolean wasAcquired = namespace.isAcquired(broker);
-            if (Release.isAtLeast("5.0.2")) {
+            if (Release.skipsOnlyDeletedTopics()) {
                 // Pulsar itself would wait.
                 namespace.place(broker, HERE);
             }
@@ -235,7 +235,7 @@ class UnservedTopicIT {
     @ParameterizedTest
     @ValueSource(strings = {"", "skipped-topic"})
     void aRepeatedCommitReachesANamespaceThatLeavesDuringIt(String disabledGuards) throws Exception {
-        assumeFalse(Release.isAtLeast("5.0.2"), "Pulsar itself waits");
+        assumeFalse(Release.skipsOnlyDeletedTopics(), "Pulsar itself waits");
         try (RunningBroker broker = runQuickly(conf -> {
             withoutCheck(conf);
             conf.getProperties().setProperty("ackRecoveryBrokerDisabledGuards", disabledGuards);
@@ -290,7 +290,7 @@ class UnservedTopicIT {
 
     @Test
     void aClientsOwnRepetitionDoesNotWaitWhereStockDoesNot() throws Exception {
-        assumeFalse(Release.isAtLeast("5.0.2"), "Pulsar itself waits");
+        assumeFalse(Release.skipsOnlyDeletedTopics(), "Pulsar itself waits");
         try (RunningBroker broker = runQuickly(conf -> {})) {
             TxnID transaction = sendToBoth(broker, "own");
             giveUp(broker, transaction, true);

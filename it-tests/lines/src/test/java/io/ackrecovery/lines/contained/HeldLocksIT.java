@@ -235,8 +235,8 @@ class HeldLocksIT {
                 .getInternalPinnedExecutor()
                 .submit(() -> Thread.currentThread().getName())
                 .get();
-        Predicate<String> ofNamespace =
-                thread -> Release.isAtLeast("5.0.0") && thread.startsWith("pulsar-transaction-snapshot-recover");
+        Predicate<String> ofNamespace = thread -> Release.finishesBuffersOnTheSnapshotThread()
+                && thread.startsWith("pulsar-transaction-snapshot-recover");
         return ofStorage.or(ofHandle::equals).or(ofNamespace);
     }
 

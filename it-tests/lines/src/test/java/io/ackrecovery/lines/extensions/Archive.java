@@ -13,7 +13,7 @@ import java.util.jar.JarOutputStream;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
-/** The extensions that users install as a NAR. Their interfaces differ between the lines, so the test compiles them. */
+/** The extensions that users install as a NAR. Their interfaces differ between releases, so the test compiles them. */
 enum Archive {
     INTERCEPTOR("RequestPolicy", "brokerInterceptorsDirectory", "broker_interceptor.yml", "interceptorClass"),
     ENTRY_FILTER("SpamFilter", "entryFiltersDirectory", "entry_filter.yml", "entryFilterClass"),
@@ -56,9 +56,10 @@ enum Archive {
 
     private Path compile(Path folder) throws IOException {
         String source = Files.readString(SOURCES.resolve(extension + ".java"));
-        if (!Release.isAtLeast("4.2.0")) {
-            source = source.replace("// Only 4.0:", "");
-        } else if (this == INTERCEPTOR && Release.isAtLeast("5.0.0")) {
+        if (Release.asksServletsForAJettyHolder()) {
+            source = source.replace("// Jetty 9:", "");
+        }
+        if (this == INTERCEPTOR && Release.interceptsJakartaRequests()) {
             source = source.replace("javax.servlet", "jakarta.servlet");
         }
         Path file = Files.writeString(folder.resolve(extension + ".java"), source);

@@ -154,20 +154,20 @@ class InterceptorIT {
         }
     }
 
-    /** Only Pulsar 4.0 gives each reader a new stream. */
+    /** A filter that reads each body in advance gives each reader a new stream. */
     @Test
     void noCommandRunsWithoutABodyThatAnInterceptorHasConsumed() throws Exception {
         setPolicies("drain", "drain");
 
         assertThat(post(false, UNKNOWN_SKIP, BodyPublishers.ofString("{\"preview\": \"a\"}")))
-                .contains(Release.isAtLeast("4.2.0") ? "has consumed the body" : "no recovery with this id");
+                .contains(Release.readsEachBodyOnDemand() ? "has consumed the body" : "no recovery with this id");
     }
 
     @Test
     void theLimitOfABodysTimeHoldsOncePulsarHasPassedTheRequestOn() throws Exception {
         setPolicies("ignore", "ignore");
-        // The filter of Pulsar 4.0 waits for the body of each other type.
-        String type = Release.isAtLeast("4.2.0") ? "application/json" : "application/octet-stream";
+        // A filter that reads in advance waits for the body of each other type.
+        String type = Release.readsEachBodyOnDemand() ? "application/json" : "application/octet-stream";
 
         assertThat(postRaw("Content-Length: 9\r\nContent-Type: " + type, "{")).contains(" 408 ");
     }

@@ -13,12 +13,16 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pulsar.broker.PulsarService;
 
-/** Pulsar 4.0's proxy in front of the web port of one broker, by default with the tokens of {@link Roles}. */
+/** Pulsar's proxy in front of the web port of one broker, by default with the tokens of {@link Roles}. */
 record ProxyProcess(JavaProcess process, int port) implements AutoCloseable {
 
     private static final Path JARS = Path.of("../pulsar-4.0/target/proxy").toAbsolutePath();
+
+    private static final String MAIN = "org.apache.pulsar.proxy.server.ProxyServiceStarter";
 
     static ProxyProcess start(Path folder, PulsarService broker) throws IOException {
         Map<String, String> settings = new HashMap<>(Roles.settings());
@@ -44,9 +48,20 @@ record ProxyProcess(JavaProcess process, int port) implements AutoCloseable {
         Files.write(
                 folder.resolve("proxy.conf"),
                 settings.entrySet().stream().map(Object::toString).toList());
-        String classPath = JARS.resolve("*") + File.pathSeparator + Files.readString(JARS.resolve("class-path"));
-        List<String> main = List.of("org.apache.pulsar.proxy.server.ProxyServiceStarter", "--config", "proxy.conf");
-        return new ProxyProcess(JavaProcess.foreign(folder, List.of(), classPath, main), port);
+        List<String> main = List.of(MAIN, "--config", "proxy.conf");
+        return new ProxyProcess(JavaProcess.foreign(folder, List.of(), classPath(), main), port);
+    }
+
+    /** That of the release under test if it has a proxy, as an installation does. Otherwise that of 4.0.8. */
+    private static String classPath() throws IOException {
+        if (ClassLoader.getSystemResource(MAIN.replace('.', '/') + ".class") == null) {
+            return JARS.resolve("*") + File.pathSeparator + Files.readString(JARS.resolve("class-path"));
+        }
+        // Our jars and folders have the tests' logging, which would hide the proxy's start.
+        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .filter(part -> part.endsWith(".jar"))
+                .filter(jar -> !Path.of(jar).getFileName().toString().startsWith("ack-recovery-"))
+                .collect(Collectors.joining(File.pathSeparator));
     }
 
     String awaitUrl() throws IOException {
