@@ -13,17 +13,17 @@ controlled=(4.0.8 4.2.4 5.0.2)
 short_set=AcknowledgementsIT,AutoSkipIT,CompatibilityTableIT,FixturesLinkIT,LostLedgerIT,OutageIT,ParityIT,WebPortIT
 short_set+=,ExtensionPointsIT,InterceptorIT
 # In .ci/run on 4.2.
-slow_set=EndingIT,GivenUpEndIT,GuardsIT,RemediesIT,RepairIT,RepairReadersIT,TakeoverIT,TenantsIT,ThrowingCallsIT
+slow_set=EndTransactionIT,GivenUpEndIT,GuardsIT,RemediesIT,RepairIT,RepairReadersIT,TakeoverIT,TenantsIT,ThrowingCallsIT
 # These depend on the version of Pulsar, so .ci/long has them on the oldest and the newest line instead of 4.2.
-version_set=AfterReplayIT,AppendsIT,BatchedCoordinatorIT,BrokerTrimmingIT,CheckpointTrimIT,CumulativeCommitIT,ExportIT
+version_set=ReplayEffectsIT,AppendsIT,BatchedCoordinatorIT,BrokerTrimmingIT,CheckpointTrimIT,CumulativeCommitIT,ExportIT
 version_set+=,ForeignSegmentIT,GuardCostsIT,GuardsIT,HeldLocksIT,IdleLogIT,InstalledRepairIT,PlainReplayIT,ReplacedSubscriptionIT
 version_set+=,SeekDuringReplayIT,SeekIT,SeekRepairIT,TopicRecoveryIT,UnavailableTopicIT,UnloadIT,WaitingRequestsIT
-version_set+=,ApprovedLedgerIT,CautionsIT,InvalidSettingIT,KafkaHandlerIT,LostCommitsIT,MissingLastLedgerIT
-version_set+=,AllClearIT,FirstMessagesIT,HistoryIT,GapTimesIT,ClearedGapsIT,SoundBookiesIT
+version_set+=,ApprovedLedgerIT,CoordinatorCautionsIT,InvalidSettingIT,KafkaHandlerIT,LostCommitsIT,MissingLastLedgerIT
+version_set+=,LongTransactionSkipIT,FirstMessagesIT,HistoryIT,GapTimesIT,ClearedGapsIT,FailedLoadCausesIT
 version_set+=,CommandClientsIT,LargeEntriesIT,LateBatchesIT,MetadataStoresIT,OrdinaryTopicsIT
 version_set+=,ClusterPortIT,FailedDeletionIT,FailedReadsIT,LostAnswerReplicationIT,RefusedSubscriptionIT,WallClockIT
-version_set+=,EarlyTerminationIT,FencedTopicIT,FreshStartIT,GivenUpEndIT,LostAnswersIT,RemediesIT,UnservedTopicIT
-version_set+=,CommittedInputsIT,LeftoversIT,DeletedClusterIT,WayOutIT,GapTimesIT
+version_set+=,EarlyTerminationIT,FencedTopicIT,FailedLoadUnloadIT,GivenUpEndIT,LostAnswersIT,RemediesIT,UnservedTopicIT
+version_set+=,CommittedInputsIT,LeftoversIT,DeletedClusterIT,StoppedRecoveryStepsIT,GapTimesIT
 version_set+=,BlockedConsumersIT,OwnMetadataIT,RightsIT,StockCoordinatorIT
 version_set+=,CrashedPipelineIT,SnapshotGapsIT,TopicSkipIT,LoadRoundTripsIT
 

@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code io.ackrecovery.lines.NamesIT} compares random names with the naming of each Pulsar line. */
+/** {@code io.ackrecovery.lines.subscriptions.SubscriptionNamesIT} compares random names with the naming of each Pulsar line. */
 class LogNamingTest {
 
     @ParameterizedTest

@@ -46,7 +46,7 @@ class TestSelectionTest {
     void theScriptsNameOnlyClassesThatExist() {
         assertThat(Stream.of("stages.sh", "run", "long", "weekly")
                         .flatMap(script -> matches("\\b([A-Z]\\w+IT)\\b", ".ci/" + script).stream()))
-                .contains("GuardsIT", "EndingIT")
+                .contains("GuardsIT", "EndTransactionIT")
                 .isSubsetOf(CLASSES.stream()
                         .filter(file -> file.startsWith("it-tests/lines/"))
                         .map(TestSelectionTest::name)

@@ -7,7 +7,7 @@ import io.ackrecovery.it.support.LogLines;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RecoveryResource;
 import io.ackrecovery.it.support.RunningBroker;
-import io.ackrecovery.lines.Release;
+import io.ackrecovery.lines.fixtures.Release;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -3,7 +3,7 @@ package io.ackrecovery.lines.extensions;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ackrecovery.lines.Release;
+import io.ackrecovery.lines.fixtures.Release;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -10,7 +10,7 @@ import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RecoveryResource;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SubscriptionLogs;
-import io.ackrecovery.lines.Release;
+import io.ackrecovery.lines.fixtures.Release;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

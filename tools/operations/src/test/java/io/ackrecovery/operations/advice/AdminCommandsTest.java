@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code io.ackrecovery.lines.AuditIT} runs the commands on brokers of each Pulsar line. */
+/** {@code io.ackrecovery.lines.audit.AuditIT} runs the commands on brokers of each Pulsar line. */
 class AdminCommandsTest {
 
     @Test
