@@ -1,4 +1,4 @@
-# What the alerts, messages and settings files of release 1.7.0 refer to. ManualLinksIT keeps these alive.
+# What the alerts, messages and settings files of release 2.0.0 refer to. ManualLinksIT keeps these alive.
 - docs/audit.md
 - docs/audit.md#printed-commands
 - docs/changes-to-pulsar.md
@@ -7,6 +7,7 @@
 - docs/cluster.md#renew-a-certificate
 - docs/cluster.md#renew-the-authority
 - docs/cluster.md#tls
+- docs/cluster.md#with-helm
 - docs/configuration.md
 - docs/development/differential.md
 - docs/development/faults.md
@@ -18,11 +19,12 @@
 - docs/diagnose.md#the-pulsar-cluster
 - docs/diagnose.md#unreadable-entries
 - docs/embedding.md
+- docs/extensions.md#payload-processors
 - docs/failure-policy.md
 - docs/guarantees.md#defects-of-pulsar-that-remain
-- docs/guarantees.md#limits
 - docs/hanging.md
 - docs/hanging.md#a-topic-is-terminated
+- docs/hanging.md#delete-stored-decisions
 - docs/hanging.md#find-and-end-them
 - docs/hanging.md#ids-from-another-pulsar-cluster
 - docs/hanging.md#one-id-for-two-transactions
@@ -32,6 +34,9 @@
 - docs/install.md
 - docs/json.md
 - docs/kubernetes.md
+- docs/kubernetes.md#if-a-broker-does-not-start
+- docs/kubernetes.md#if-the-last-revision-has-failed
+- docs/kubernetes.md#your-own-upgrades
 - docs/lost-disk.md
 - docs/lost-disk.md#after-a-loss
 - docs/lost-disk.md#after-a-repair
@@ -43,9 +48,12 @@
 - docs/node.md
 - docs/operations.md
 - docs/operations.md#3-confirm
+- docs/operations.md#a-broker-no-longer-connects-to-a-bookie
 - docs/operations.md#a-bucket-hangs
 - docs/operations.md#a-disk-is-full
+- docs/operations.md#a-last-ledger-is-missing
 - docs/operations.md#a-ledger-stays-unavailable
+- docs/operations.md#a-policy-cannot-be-resolved
 - docs/operations.md#a-recovery-stops-without-lost-data
 - docs/operations.md#a-snapshot-stays-unavailable
 - docs/operations.md#ackrecoverycertificateexpires
@@ -64,6 +72,7 @@
 - docs/operations.md#ackrecoverytopicheldback
 - docs/operations.md#ackrecoveryunforeseenfailure
 - docs/operations.md#other-symptoms
+- docs/operations.md#racks-are-missing
 - docs/operations.md#remove-the-plug-in
 - docs/operations.md#restore-or-skip-lost-data
 - docs/operations.md#subscriptions-with-the-same-log-name
