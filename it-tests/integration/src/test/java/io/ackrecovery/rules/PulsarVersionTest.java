@@ -15,7 +15,7 @@ class PulsarVersionTest {
 
     /** A text or a pattern that begins with a version, or a call that takes one apart or compares it. */
     private static final Pattern COMPARISON = Pattern.compile(
-            "\"[3-9](\\\\\\\\)?\\.[\\d\"]|\\bVersion\\.parse|PulsarVersion(\\.get(M|P)|\\.getVersion\\(\\)\\s*\\.)"
+            "\"[3-9](\\\\\\\\)?\\.[\\d\"]|ModuleDescriptor|semver|PulsarVersion(\\.get(M|P)|\\.getVersion\\(\\)\\s*\\.)"
                     + "|UnsupportedPulsar(\\.|::)isSupported");
 
     @Test
@@ -39,7 +39,8 @@ class PulsarVersionTest {
     @Test
     void theTestsOfTheLinesOrderNoVersions() throws IOException {
         assertThat(sources(
-                        "/it-tests/lines/", Pattern.compile("\\bVersion\\.parse|getVersion\\(\\)\\s*\\.(starts|comp)")))
+                        "/it-tests/lines/",
+                        Pattern.compile("ModuleDescriptor|semver|getVersion\\(\\)\\s*\\.(starts|comp)")))
                 .isEmpty();
     }
 

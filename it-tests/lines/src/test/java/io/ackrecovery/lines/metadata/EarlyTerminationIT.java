@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Before 5.0.2, Pulsar terminates a topic without the lock of its metadata, so it can overtake the write of the plug-in's property. */
+/** Pulsar 4.0.8 and 4.2.4 terminate a topic without the lock of its metadata, so they can overtake the write of the plug-in's property. */
 @ExtendWith(SharedCluster.class)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 class EarlyTerminationIT {
