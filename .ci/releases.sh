@@ -45,5 +45,5 @@ test_damaged_upgrade() {
 test_mixed_cluster() {
   local folder
   folder=$(build_release "$1")
-  test_line 4.0 MixedClusterIT,MixedDashboardIT "-Dackrecovery.it.release=$folder"
+  test_line 4.0 mixed "-Dackrecovery.it.release=$folder"
 }

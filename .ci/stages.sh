@@ -8,25 +8,6 @@ releases=(89fa5b84 f582c965 efd829a0 d5b4ac4c f1e48707 868805d6 de3d2b25 b11722a
 # The releases of Pulsar on which the tests tagged "control" have passed. On any other, .ci/run has these tests.
 controlled=(4.0.8 4.2.4 5.0.2)
 
-# The classes of it-tests/lines. One that no list names runs in .ci/long on 4.2. .ci/weekly has all on each line.
-# In .ci/run on 4.0 and 5.0, and in .ci/long on 4.2 and 5.0.1.
-short_set=AcknowledgementsIT,AutoSkipIT,CompatibilityTableIT,FixturesLinkIT,LostLedgerIT,OutageIT,ParityIT,WebPortIT
-short_set+=,ExtensionPointsIT,InterceptorIT
-# In .ci/run on 4.2.
-slow_set=EndTransactionIT,GivenUpEndIT,GuardsIT,RemediesIT,RepairIT,RepairReadersIT,TakeoverIT,TenantsIT,ThrowingCallsIT
-# These depend on the version of Pulsar, so .ci/long has them on the oldest and the newest line instead of 4.2.
-version_set=ReplayEffectsIT,AppendsIT,BatchedCoordinatorIT,BrokerTrimmingIT,CheckpointTrimIT,CumulativeCommitIT,ExportIT
-version_set+=,ForeignSegmentIT,GuardCostsIT,GuardsIT,HeldLocksIT,IdleLogIT,InstalledRepairIT,PlainReplayIT,ReplacedSubscriptionIT
-version_set+=,SeekDuringReplayIT,SeekIT,SeekRepairIT,TopicRecoveryIT,UnavailableTopicIT,UnloadIT,WaitingRequestsIT
-version_set+=,ApprovedLedgerIT,CoordinatorCautionsIT,InvalidSettingIT,KafkaHandlerIT,LostCommitsIT,MissingLastLedgerIT
-version_set+=,LongTransactionSkipIT,FirstMessagesIT,HistoryIT,GapTimesIT,ClearedGapsIT,FailedLoadCausesIT
-version_set+=,CommandClientsIT,LargeEntriesIT,LateBatchesIT,MetadataStoresIT,OrdinaryTopicsIT
-version_set+=,ClusterPortIT,FailedDeletionIT,FailedReadsIT,LostAnswerReplicationIT,RefusedSubscriptionIT,WallClockIT
-version_set+=,EarlyTerminationIT,FencedTopicIT,FailedLoadUnloadIT,GivenUpEndIT,LostAnswersIT,RemediesIT,UnservedTopicIT
-version_set+=,CommittedInputsIT,LeftoversIT,DeletedClusterIT,StoppedRecoveryStepsIT,GapTimesIT
-version_set+=,BlockedConsumersIT,OwnMetadataIT,RightsIT,StockCoordinatorIT
-version_set+=,CrashedPipelineIT,SnapshotGapsIT,TopicSkipIT,LoadRoundTripsIT
-
 source .ci/passes.sh
 
 maven() {
@@ -68,12 +49,15 @@ tools() {
   tools_of .ci/tools
 }
 
-# Takes a Pulsar line, then "short", "all" or a list of classes, and more options for Maven.
+# Takes a Pulsar line, then "all", a list of classes or an expression of tags, and more options for Maven.
+# The tags are in docs/development/testing.md#each-pulsar-line.
 test_line() {
-  local tests=$2
+  local tests=("-Dit.test=*IT")
   case $2 in
-    short) tests=$short_set ;;
-    all) tests="*IT" ;;
+    all) ;;
+    *[[:upper:]*]*) tests=("-Dit.test=$2") ;;
+    # Otherwise a misspelled tag would pass.
+    *) tests+=("-Dgroups=$2" -DfailIfNoTests) ;;
   esac
   if [ "$1" = 5.0 ]; then
     # Maven can divide the tests between two processes only if it can load them.
@@ -81,12 +65,7 @@ test_line() {
     export JAVA_HOME
   fi
   maven verify -P "long-tests,pulsar-5.0,test-$1" -pl "it-tests/lines/pulsar-$1" -am -DskipTests \
-    -Dmaven.compiler.useIncrementalCompilation=false -DforkCount=2 "-Dit.test=$tests" "${@:3}"
-}
-
-# Takes a list of classes. Prints the list of all other integration tests.
-all_but() {
-  echo "*IT,!${1//,/,!}"
+    -Dmaven.compiler.useIncrementalCompilation=false -DforkCount=2 "${tests[@]}" "${@:3}"
 }
 
 # Takes a stage, whose logs replace those of its last run, and options.

@@ -13,10 +13,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The scripts select tests by exclusion. These are the remaining ways in which a class could run nowhere. */
+/** The scripts select tests by tags, and run the untagged ones too. These are the remaining ways in which a class could run nowhere. */
 class TestSelectionTest {
 
     private static final Pattern TEST = Pattern.compile("(?m)^ +@(\\w*Test|TestFactory)\\b");
+    private static final String TAG = "@Tag\\(\"([^\"]+)\"\\)";
     private static final Pattern ABSTRACT = Pattern.compile("(?m)^(public )?(abstract class|interface) ");
 
     /** Relative to the project's root. */
@@ -25,6 +26,9 @@ class TestSelectionTest {
             .filter(file -> file.contains("/src/test/java/") && file.endsWith(".java"))
             .filter(file -> isTest(file, Project.read(file)))
             .toList();
+
+    private static final List<String> LINE_CLASSES =
+            CLASSES.stream().filter(file -> file.startsWith("it-tests/lines/")).toList();
 
     @Test
     void eachClassHasANameThatItsModuleRuns() {
@@ -41,16 +45,38 @@ class TestSelectionTest {
                         "DamagedUpgradeIT", "MixedClusterIT", "MixedDashboardIT", "OxiaIT", "TieredStorageIT");
     }
 
-    /** Maven ignores a wrong name as long as another one in the list matches. */
+    /** JUnit ignores a wrong tag as long as another one in the expression matches. */
     @Test
-    void theScriptsNameOnlyClassesThatExist() {
-        assertThat(Stream.of("stages.sh", "run", "long", "weekly")
-                        .flatMap(script -> matches("\\b([A-Z]\\w+IT)\\b", ".ci/" + script).stream()))
-                .contains("GuardsIT", "EndTransactionIT")
-                .isSubsetOf(CLASSES.stream()
-                        .filter(file -> file.startsWith("it-tests/lines/"))
-                        .map(TestSelectionTest::name)
+    void theScriptsSelectOnlyTagsAndClassesThatExist() {
+        assertThat(selectedByScripts())
+                .contains("short", "version", "also-5.0", "ThrowingCallsIT")
+                .isSubsetOf(LINE_CLASSES.stream()
+                        .flatMap(file -> Stream.concat(Stream.of(name(file)), matches(TAG, file).stream()))
                         .toList());
+    }
+
+    @Test
+    void aScriptKnowsEachTagOfTheLineTests() {
+        assertThat(LINE_CLASSES)
+                .flatMap(file -> matches(TAG, file))
+                .filteredOn(tag -> !tag.matches("I\\d+|weekly"))
+                .isSubsetOf(selectedByScripts());
+    }
+
+    /** Without a tag it would run on 4.2, which does not have it. */
+    @Test
+    void aClassOfOneLineHasItsTag() {
+        assertThat(LINE_CLASSES)
+                .filteredOn(file -> file.startsWith("it-tests/lines/pulsar-"))
+                .isNotEmpty()
+                .allSatisfy(file -> assertThat(matches("(?m)^" + TAG, file))
+                        .as(file)
+                        .contains(file.split("/")[2].replace("pulsar", "also")));
+    }
+
+    @Test
+    void eachLineTestIsInThePackageOfAFeature() {
+        assertThat(LINE_CLASSES).allMatch(file -> file.matches(".*/io/ackrecovery/lines/\\w+/\\w+\\.java"));
     }
 
     @Tag("slow")
@@ -68,6 +94,14 @@ class TestSelectionTest {
                 .flatMap(job -> List.of(job.split(" ")))
                 .isNotEmpty()
                 .hasSameElementsAs(stages);
+    }
+
+    private static List<String> selectedByScripts() {
+        return Stream.of("run", "long", "weekly", "releases.sh")
+                .flatMap(script -> matches("test_(?:line|classes) \\S+ ('[^']+'|\\w\\S*)", ".ci/" + script).stream())
+                .flatMap(selection -> Stream.of(selection.split("[^\\w.-]+")))
+                .filter(word -> !word.matches("all|"))
+                .toList();
     }
 
     private static boolean isTest(String file, String source) {

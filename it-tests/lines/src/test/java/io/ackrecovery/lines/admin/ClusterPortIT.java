@@ -28,12 +28,14 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pulsar.broker.PulsarService;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two brokers with tokens form a cluster without its TLS. Requests go to the first, and the second has the damage. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Tag("version")
 class ClusterPortIT {
 
     private static final String TOOL = "pulsar-admin ack-recovery ";

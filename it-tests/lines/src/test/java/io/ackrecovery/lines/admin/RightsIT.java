@@ -37,6 +37,7 @@ import org.apache.pulsar.common.policies.data.AuthAction;
 import org.apache.pulsar.common.policies.data.TenantInfo;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +46,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Holds each route against Pulsar's own answer for the same caller. Each {@link Provider} has a broker. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("version")
 class RightsIT {
 
     private static final String BASE = "/admin/v3/ack-recovery";

@@ -28,6 +28,7 @@ import org.apache.pulsar.common.policies.data.TenantInfo;
 import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * owns the tenant {@code shop}.
  */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class TenantsIT {
 
     private static final ObjectMapper JSON = new ObjectMapper();

@@ -29,12 +29,15 @@ import org.apache.pulsar.client.api.SubscriptionType;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code audit} finds what hangs after a restart, before anything is loaded, and its commands end it. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Tag("also-5.0")
+@Tag("layout")
 class AuditHangingIT {
 
     private static final String TOPIC = "persistent://public/default/";

@@ -27,6 +27,7 @@ import java.util.stream.IntStream;
 import org.apache.pulsar.client.admin.PulsarAdmin;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.TxnID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The command line reads the Pulsar cluster of a stock broker. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("layout")
 class AuditIT {
 
     private static final String TOPIC = "persistent://public/default/audited";

@@ -25,12 +25,14 @@ import org.apache.pulsar.metadata.api.MetadataStoreConfig;
 import org.apache.pulsar.metadata.api.MetadataStoreFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a broker can read, {@code audit} and {@code inspect} can read; otherwise their error names their limit. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("version")
 class CommandClientsIT {
 
     private static final int MIB = 1 << 20;

@@ -16,12 +16,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.apache.pulsar.client.api.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code inspect --file} reads what this line's BookKeeper shell prints for the manual's command. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("version")
 class ExportIT {
 
     private static final String TOPIC = "persistent://public/default/exported";

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The locks of two logs are held from the middle of their replays on, while other logs are replayed. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Tag("I17")
+@Tag("version")
 class HeldLocksIT {
 
     enum Locked {

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Tag("I17")
+@Tag("slow")
 class ThrowingCallsIT {
 
     private static final String SELECTED = System.getProperty("ackrecovery.it.points");

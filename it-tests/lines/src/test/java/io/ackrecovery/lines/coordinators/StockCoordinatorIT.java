@@ -23,6 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Timeout;
  * one in a namespace that leaves the Pulsar cluster. Nothing that our broker asks may give that namespace an owner.
  */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("version")
 class StockCoordinatorIT {
 
     private static final String OF_OURS = "persistent://public/default/";

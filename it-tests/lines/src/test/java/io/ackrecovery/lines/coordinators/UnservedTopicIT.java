@@ -40,6 +40,7 @@ import org.apache.pulsar.transaction.coordinator.TransactionSubscription;
 import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Ends a transaction with a topic that no broker will serve by itself, and follows the steps of {@code diagnose}. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("version")
 class UnservedTopicIT {
 
     private static final String LOAD = "pulsar-admin topics stats ";

@@ -31,6 +31,7 @@ import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.common.policies.data.BookieInfo;
 import org.apache.pulsar.common.policies.data.OffloadPoliciesImpl;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Loads fail although every bookie is sound. Each test runs the step that {@code diagnose} prints. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Tag("version")
 class FailedLoadCausesIT {
 
     private static final String TOPIC = "persistent://public/default/orders";

@@ -35,12 +35,14 @@ import org.apache.pulsar.common.naming.TopicName;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Situations that look like a missing consumer or a rate limit. Each test runs the steps that are printed. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("layout")
 class StalledTopicCausesIT {
 
     private static final int MAX_OPEN = 3;

@@ -24,12 +24,14 @@ import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands of one diagnosis let all stopped recoveries go on, and keep the inputs meanwhile. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
+@Tag("version")
 class StoppedRecoveryStepsIT {
 
     private static final String DIAGNOSE = "pulsar-admin ack-recovery diagnose";

@@ -25,12 +25,14 @@ import org.apache.pulsar.client.api.Schema;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The tools name each kind of ledger whose only bookie is gone, and the finding ends with its cause. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Tag("layout")
 class UnreadableLedgersIT {
 
     private static final String SNAPSHOTS = "__transaction_buffer_snapshot";

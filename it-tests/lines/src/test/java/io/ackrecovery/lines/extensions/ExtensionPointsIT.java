@@ -14,9 +14,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.common.configuration.FieldContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Keeps {@link ExtensionPoints} equal to the settings of this Pulsar, and to the manual. */
+@Tag("short")
 class ExtensionPointsIT {
 
     private static final Pattern NAME = Pattern.compile(

@@ -25,6 +25,7 @@ import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Pulsar, so the other extensions also run without it.
  */
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
+@Tag("also-4.0")
+@Tag("also-5.0")
 class ExtensionsIT {
 
     private static final String TOOL = "pulsar-admin ack-recovery ";

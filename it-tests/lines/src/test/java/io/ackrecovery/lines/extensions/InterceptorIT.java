@@ -35,6 +35,7 @@ import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** With any broker interceptor, Pulsar puts filters in front of the admin API that can take the body of a request. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("short")
 class InterceptorIT {
 
     private static final HttpClient HTTP = HttpClient.newHttpClient();

@@ -17,12 +17,15 @@ import java.util.stream.IntStream;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.meta.LedgerManager;
 import org.apache.pulsar.client.api.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The dashboard behind Pulsar's proxy. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Tag("also-4.0")
+@Tag("also-5.0")
 class ProxyDashboardIT {
 
     /** More than the page sends at once. */

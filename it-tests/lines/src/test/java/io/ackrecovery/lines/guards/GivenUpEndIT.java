@@ -43,6 +43,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +53,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client's attempt to end a transaction meets that of the guard {@code given-up-end} at each of its steps. */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
+@Tag("slow")
+@Tag("version")
 class GivenUpEndIT {
 
     private static final Duration SHORT_PATIENCE = Duration.ofMillis(400);

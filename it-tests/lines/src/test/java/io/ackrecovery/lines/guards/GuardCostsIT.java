@@ -35,6 +35,7 @@ import org.apache.pulsar.common.api.proto.TxnAction;
 import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** No guard multiplies work or delays an unrelated request. A coordinator repeats a refused end after a second. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("version")
 class GuardCostsIT {
 
     private static final int OUTSTANDING = 500;

@@ -37,6 +37,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A broker has exactly the defects whose guards are off. If stock lacks one, Pulsar has fixed it. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("slow")
+@Tag("version")
 class GuardsIT {
 
     private static final String BYPASSED = "Pulsar bypasses guards";

@@ -23,12 +23,14 @@ import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a printed commit does to the inputs of a transaction that a skip has erased, and what the tools say before. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
+@Tag("version")
 class CommittedInputsIT {
 
     private static final String APPLIES = "applies its acknowledgements";

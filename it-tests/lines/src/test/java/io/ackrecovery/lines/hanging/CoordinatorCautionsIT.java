@@ -27,6 +27,7 @@ import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.TxnAction;
 import org.apache.pulsar.common.naming.TopicName;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** An operator does only what the tools show, and every confirmed commit is delivered. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
+@Tag("version")
 class CoordinatorCautionsIT {
 
     private static final String TOOL = "pulsar-admin ack-recovery ";

@@ -27,6 +27,7 @@ import org.apache.pulsar.client.admin.Topics;
 import org.apache.pulsar.client.api.Message;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * what the tools print, and follows {@code docs/applications.md}. In the end, each order has exactly one payment.
  */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Tag("version")
 class CrashedPipelineIT {
 
     private static final String DIAGNOSE = "pulsar-admin ack-recovery diagnose";

@@ -33,6 +33,7 @@ import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** No command loses a message, whatever the reason for which a transaction hangs. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class EndTransactionIT {
 
     private static final Duration HOUR = Duration.ofHours(1);

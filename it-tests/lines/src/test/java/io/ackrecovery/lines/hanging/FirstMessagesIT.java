@@ -36,12 +36,14 @@ import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.common.policies.data.AuthAction;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** After a skip in their coordinator, transactions show their first messages. The second broker has the topics. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("version")
 class FirstMessagesIT {
 
     private static final ObjectMapper JSON = new ObjectMapper();

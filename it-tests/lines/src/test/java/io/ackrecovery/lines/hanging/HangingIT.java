@@ -34,12 +34,14 @@ import org.apache.pulsar.common.api.proto.TxnAction;
 import org.apache.pulsar.transaction.coordinator.TxnMeta;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two brokers find hanging transactions, and the printed commands end them. The near one has the coordinator. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
+@Tag("also-5.0")
 class HangingIT {
 
     private static final String NEAR = "persistent://public/default/";

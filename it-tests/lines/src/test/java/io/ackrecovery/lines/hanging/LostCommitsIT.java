@@ -32,6 +32,7 @@ import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.TxnAction;
 import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A coordinator loses the records of transfers whose commit has reached only the debit, while clients keep running. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
+@Tag("version")
 class LostCommitsIT {
 
     private static final Duration HOUR = Duration.ofHours(1);

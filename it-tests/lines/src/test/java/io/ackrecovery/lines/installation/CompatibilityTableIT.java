@@ -7,9 +7,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.pulsar.PulsarVersion;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The table of supported versions in the manual names what the other tests of this line run with. */
+@Tag("short")
 class CompatibilityTableIT {
 
     @Test

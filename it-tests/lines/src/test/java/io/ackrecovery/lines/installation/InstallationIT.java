@@ -25,6 +25,7 @@ import org.apache.pulsar.PulsarVersion;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.Transaction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -32,6 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code ack-recovery check} on an installation of this line, and a broker whose internals have changed. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("also-4.0")
+@Tag("also-5.0")
 class InstallationIT {
 
     private static final Path PROJECT = Path.of("../../..");

@@ -20,12 +20,14 @@ import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.PulsarClientException;
 import org.apache.pulsar.client.api.Schema;
 import org.apache.pulsar.client.api.transaction.Transaction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The plug-in's main job, on a broker with the manual's installation and the logs of a stock broker. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("version")
 class InstalledRepairIT {
 
     private static final String INPUT = LostLedger.SUBSCRIPTION.topic();

@@ -18,12 +18,14 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pulsar.client.api.Consumer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker restarts with invalid settings, after the snapshot topics were replaced. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("version")
 class InvalidSettingIT {
 
     @AutoClose

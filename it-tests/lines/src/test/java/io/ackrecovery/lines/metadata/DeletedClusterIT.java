@@ -40,12 +40,14 @@ import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
 import org.apache.zookeeper.ZooKeeperMain;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A Pulsar cluster with losses is deleted, and another is initialized on its ZooKeeper. {@code /ack-recovery} stays. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Tag("version")
 class DeletedClusterIT {
 
     private static final String TOPIC = "persistent://public/default/orders";

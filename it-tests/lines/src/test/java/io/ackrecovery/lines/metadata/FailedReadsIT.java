@@ -32,6 +32,7 @@ import org.apache.pulsar.common.api.proto.TxnAction;
 import org.apache.pulsar.metadata.api.MetadataStore;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.Timeout;
  * added later.
  */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
+@Tag("version")
 class FailedReadsIT {
     private static final String TOPICS = "persistent://public/default/";
 

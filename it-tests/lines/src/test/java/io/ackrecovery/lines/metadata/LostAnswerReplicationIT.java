@@ -22,12 +22,14 @@ import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The answer to a write of a topic's property is lost, which fences the topic. It has no client, and must go on replicating. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("version")
 class LostAnswerReplicationIT {
     private static final int BACKLOG = 25;
 

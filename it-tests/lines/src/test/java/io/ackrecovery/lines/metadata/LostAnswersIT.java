@@ -69,6 +69,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -80,6 +81,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * succeeds or can be repeated. {@link LostRepairAnswersIT} has the writes after lost disks.
  */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("version")
 class LostAnswersIT {
 
     private static final String TOPICS = "persistent://public/default/";

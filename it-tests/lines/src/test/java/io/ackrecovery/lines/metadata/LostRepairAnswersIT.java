@@ -47,12 +47,14 @@ import org.apache.pulsar.common.protocol.schema.PostSchemaPayload;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Like {@link LostAnswersIT}, after lost disks. A repair must also report each loss, because a second one finds none. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("layout")
 class LostRepairAnswersIT {
 
     @RegisterExtension

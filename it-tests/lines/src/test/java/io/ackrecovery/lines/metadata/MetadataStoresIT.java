@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The layouts of Pulsar's Helm chart, in which BookKeeper's client does not share the broker's metadata connection. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Tag("version")
 class MetadataStoresIT {
 
     private static final String TOPIC = "persistent://public/default/orders";

@@ -35,6 +35,7 @@ import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.metadata.api.MetadataStore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Brokers, bookies and commands on two running {@link OxiaServers}. The stages {@code oxia-LINE} of .ci/long run it. */
 @EnabledIf("isAskedFor")
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
+@Tag("oxia")
 class OxiaIT {
 
     private static final String TOPIC = "persistent://public/default/orders";

@@ -16,12 +16,14 @@ import org.apache.bookkeeper.versioning.Version;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** An unload ends a load that retries or has stopped, even if the bundle returns to the same broker at once. No backoff ends here. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("version")
 class FailedLoadUnloadIT {
 
     private static final CompletableFuture<Void> ANSWERED = CompletableFuture.completedFuture(null);

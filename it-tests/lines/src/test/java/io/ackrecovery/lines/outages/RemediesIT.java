@@ -26,6 +26,8 @@ import org.junit.jupiter.api.function.ThrowingConsumer;
  * Logs are retrying, and an operator uses a remedy of Pulsar. Where a stock broker then serves clients, the plug-in does so with its next
  * attempt, and skips nothing. {@code -Dackrecovery.it.remedies=PATTERN} selects rows by their names.
  */
+@Tag("slow")
+@Tag("version")
 class RemediesIT {
 
     private static final Pattern SELECTED = Pattern.compile(System.getProperty("ackrecovery.it.remedies", ""));

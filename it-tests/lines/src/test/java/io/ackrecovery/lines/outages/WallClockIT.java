@@ -33,12 +33,14 @@ import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Steps the wall clock of a broker's process with libfaketime. Its monotonic clock runs on. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("version")
 class WallClockIT {
 
     /** Longer than the guard {@code given-up-end} waits, which no setting shortens. */

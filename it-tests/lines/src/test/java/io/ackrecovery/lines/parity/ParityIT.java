@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Tag("I12")
+@Tag("short")
 class ParityIT {
 
     private static final String FAILURE = "failure";

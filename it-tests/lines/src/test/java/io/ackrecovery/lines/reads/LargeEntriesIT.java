@@ -30,12 +30,14 @@ import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.CommandAck;
 import org.apache.pulsar.transaction.coordinator.proto.TransactionMetadataEntry;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each kind of log has tiny entries between large ones, which fit only into the overdraft. One bookie is down. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("version")
 class LargeEntriesIT {
 
     private static final int LOGS = 4;

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A bookie answers batch reads after the client has given them up. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("version")
 class LateBatchesIT {
     private static final String TOPIC = "persistent://public/default/late-batches";
     private static final int ENTRIES = 5_000;

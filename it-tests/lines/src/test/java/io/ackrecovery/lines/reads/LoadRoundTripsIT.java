@@ -13,6 +13,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.condition.OS;
 
 /** Limits the round trips in a row that the plug-in adds to a load. {@code bin/benchmark round-trips} has more cases. */
 @EnabledOnOs(OS.LINUX)
+@Tag("version")
 class LoadRoundTripsIT {
     private static final int RECORDS = 42;
 

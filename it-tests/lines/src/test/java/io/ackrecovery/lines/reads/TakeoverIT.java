@@ -39,6 +39,8 @@ import org.junit.jupiter.api.Timeout;
 /** Brokers load many healthy logs at once from slow bookies, which have other readers. */
 @Tag("I13")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("slow")
+@Tag("also-5.0")
 class TakeoverIT {
     /** What a stock broker with eight replay threads can request from one bookie. */
     private static final int STOCK_LOAD = 800;

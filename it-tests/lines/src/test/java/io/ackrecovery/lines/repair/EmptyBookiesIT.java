@@ -27,6 +27,7 @@ import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Bookies without the data integrity check come back empty under their old ids. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Tag("layout")
 class EmptyBookiesIT {
     private static final String TOPIC = "persistent://public/default/orders";
 

@@ -29,6 +29,7 @@ import org.apache.pulsar.client.api.transaction.TxnID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the tools say before a choice is what then happens. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
+@Tag("layout")
 class LossPredictionsIT {
 
     private static final String TOOL = "pulsar-admin ack-recovery ";

@@ -46,6 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A name or an age changes no stored data. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @Tag("I16")
+@Tag("layout")
 class RepairEvidenceIT {
 
     @AutoClose

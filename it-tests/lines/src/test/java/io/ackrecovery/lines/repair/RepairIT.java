@@ -44,6 +44,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The command {@code repair} on single cases. The drill of the fault test has the whole disaster. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 @Tag("I15")
+@Tag("slow")
+@Tag("layout")
 class RepairIT {
 
     @AutoClose

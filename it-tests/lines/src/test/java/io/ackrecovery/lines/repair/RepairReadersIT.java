@@ -39,6 +39,7 @@ import org.apache.pulsar.common.protocol.schema.PostSchemaPayload;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +48,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** After a repair, each reader passes the loss, and gets everything that has a copy in any form. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("slow")
+@Tag("layout")
 class RepairReadersIT {
 
     @AutoClose

@@ -37,12 +37,14 @@ import org.apache.pulsar.common.naming.SystemTopicNames;
 import org.apache.pulsar.common.protocol.Commands;
 import org.apache.pulsar.transaction.coordinator.exceptions.CoordinatorException.TransactionNotFoundException;
 import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The repairs of a whole Pulsar cluster, with restarts of its broker. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("layout")
 class RepairRestartIT {
 
     private static final String SEGMENTED = "persistent://public/segments/orders";

@@ -33,6 +33,7 @@ import org.apache.pulsar.common.util.FutureUtil;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The result of a repair is true, and a loss costs nothing later. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("layout")
 class RepairedTopicsIT {
 
     @AutoClose

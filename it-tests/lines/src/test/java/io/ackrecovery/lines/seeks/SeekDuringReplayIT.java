@@ -29,6 +29,7 @@ import org.apache.pulsar.client.impl.MessageIdImpl;
 import org.apache.pulsar.transaction.common.exception.TransactionConflictException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A seek that comes before the replay has ended stays done, and nothing else is taken for a seek. */
 @ExtendWith(SharedCluster.class)
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
+@Tag("version")
 class SeekDuringReplayIT {
     private static final CompletableFuture<Void> OPEN = CompletableFuture.completedFuture(null);
 

@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
 import org.apache.pulsar.client.api.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Pulsar's {@code autoSkipNonRecoverableData}. Needs its own cluster, whose metadata store keeps the setting. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("short")
 class AutoSkipIT {
     private static final String TOPICS = "persistent://public/default/";
     private static final int MESSAGES = 25;

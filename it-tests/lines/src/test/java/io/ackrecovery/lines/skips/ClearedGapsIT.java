@@ -32,12 +32,14 @@ import org.apache.pulsar.common.naming.SystemTopicNames;
 import org.apache.pulsar.common.naming.TopicName;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows "Remove the plug-in" of the runbook to its end, with a skipped gap at each place in each kind of log. */
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
+@Tag("version")
 class ClearedGapsIT {
 
     private static final int LEDGERS = 3;

@@ -29,12 +29,14 @@ import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.common.policies.data.AuthAction;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two brokers give up data and stop. A broker that starts afterwards shows what they have done. */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
+@Tag("version")
 class HistoryIT {
 
     private static final String SKIPPED = SecuredBrokers.SECOND + "skipped";

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Deletes the middle ledger of a log, and loads this subscription and another one, in a stock broker and with the plug-in. */
 @ExtendWith(SharedCluster.class)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("short")
 class LostLedgerIT {
 
     private static final String DAMAGED = "persistent://public/default/damaged";

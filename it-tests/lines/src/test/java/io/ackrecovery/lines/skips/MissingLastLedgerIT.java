@@ -30,6 +30,7 @@ import org.apache.pulsar.client.api.MessageIdAdv;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.naming.TopicName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Pulsar drops a missing last ledger when it opens a log or a topic. Nothing stops, but nothing is called complete. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("version")
 class MissingLastLedgerIT {
 
     /** Its snapshot has a position in the lost ledger. */

@@ -26,12 +26,14 @@ import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.common.naming.TopicName;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a skip in a topic does to its consumers. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Tag("version")
 class TopicSkipIT {
 
     /** Each ledger has five transactions with one message. Every third one is aborted. */

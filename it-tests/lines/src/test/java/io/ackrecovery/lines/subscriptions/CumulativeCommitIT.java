@@ -42,6 +42,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Commits cumulative acknowledgements that do not move the mark-delete position of the subscription. */
 @ExtendWith(SharedCluster.class)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("version")
 class CumulativeCommitIT {
 
     private static final String REFUSED = "already mark-deleted position";

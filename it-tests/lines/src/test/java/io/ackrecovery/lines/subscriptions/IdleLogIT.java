@@ -18,6 +18,7 @@ import org.apache.bookkeeper.mledger.Position;
 import org.apache.pulsar.client.admin.Transactions;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.Transaction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Loads a subscription that has committed all messages of its topic. */
 @ExtendWith(SharedCluster.class)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("version")
 class IdleLogIT {
     private static final String TOPICS = "persistent://public/default/idle-log-";
     private static final int MESSAGES = 3;

@@ -23,6 +23,7 @@ import org.apache.pulsar.common.util.Codec;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Timeout;
  * striped, so a failed read does not show how many of its entries are unavailable.
  */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("version")
 class ApprovedLedgerIT {
 
     private static final List<Integer> COMMITTED =

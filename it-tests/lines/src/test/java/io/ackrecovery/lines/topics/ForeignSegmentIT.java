@@ -19,11 +19,13 @@ import org.apache.pulsar.broker.service.BrokerService;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.common.naming.SystemTopicNames;
 import org.apache.pulsar.common.naming.TopicName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Full snapshot segments that Pulsar cannot read although no bookie has failed. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("version")
 class ForeignSegmentIT {
 
     private static final String TOPIC = "persistent://public/default/segmented";

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * and writes to the topic as a handler does.
  */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("version")
 class KafkaHandlerIT {
 
     /** With the epoch 0, the id of all transactions of one Kafka producer. */

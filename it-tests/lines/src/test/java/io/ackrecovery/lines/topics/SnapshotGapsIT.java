@@ -28,6 +28,7 @@ import org.apache.pulsar.common.naming.TopicName;
 import org.apache.pulsar.compaction.Compactor;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A topic no longer lists the only ledger of which its snapshot knows. That is a gap only if no trim took it. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Tag("version")
 class SnapshotGapsIT {
 
     private static final String SUBSCRIPTION = TransactionClient.SUBSCRIPTION;

@@ -65,6 +65,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What producers and consumers see while the recovery of a transaction buffer waits, stops or starts over. */
 @ExtendWith(SharedCluster.class)
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
+@Tag("version")
 class TopicRecoveryIT {
 
     private static final Duration ANSWER = Duration.ofSeconds(20);

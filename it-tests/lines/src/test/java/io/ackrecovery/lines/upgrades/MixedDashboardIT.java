@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The dashboard during a rolling upgrade. The property names a folder of {@code .ci/releases.sh}. */
 @EnabledIfSystemProperty(named = "ackrecovery.it.release", matches = ".+")
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
+@Tag("mixed")
 class MixedDashboardIT {
 
     private static final List<String> SETTINGS = List.of(

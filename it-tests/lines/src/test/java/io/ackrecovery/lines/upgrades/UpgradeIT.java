@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import org.apache.commons.io.FileUtils;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.Transaction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
  * with new data if there is none.
  */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("across-lines")
 class UpgradeIT {
 
     private static final String TOPIC = "persistent://public/default/upgraded";

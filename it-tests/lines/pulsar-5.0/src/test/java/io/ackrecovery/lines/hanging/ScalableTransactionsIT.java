@@ -32,6 +32,7 @@ import org.apache.pulsar.client.api.v5.config.SubscriptionInitialPosition;
 import org.apache.pulsar.client.api.v5.config.TransactionPolicy;
 import org.apache.pulsar.client.api.v5.schema.Schema;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  * has its own Pulsar cluster, because it depends on the counters of both kinds of coordinator.
  */
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
+@Tag("also-5.0")
 class ScalableTransactionsIT {
 
     private static final String TOPIC = "persistent://public/default/orders";
@@ -88,6 +90,7 @@ class ScalableTransactionsIT {
 
     /** The ids are (0,0), (0,1), (1,0) and (1,1), and the regular coordinator 1 does not exist. */
     @Test
+    @Tag("oxia")
     void allToolsOfferOnlyTheRecordedCommit() throws Exception {
         start(conf -> conf.setTransactionCoordinatorScalableTopicsParallelism(2));
         for (int message = 0; message < 4; message++) {

@@ -18,12 +18,14 @@ import org.apache.pulsar.client.api.v5.Transaction;
 import org.apache.pulsar.client.api.v5.config.SubscriptionInitialPosition;
 import org.apache.pulsar.client.api.v5.config.TransactionPolicy;
 import org.apache.pulsar.client.api.v5.schema.Schema;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The segments of a scalable topic have no pending-ack log: the plug-in leaves them to the broker. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("also-5.0")
 class ScalableTopicIT {
 
     private static final String TOPIC = "topic://public/default/scalable";
