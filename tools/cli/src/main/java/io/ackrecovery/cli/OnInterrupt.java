@@ -19,7 +19,7 @@ public final class OnInterrupt {
     private final long graceMillis;
     private volatile boolean interrupted;
 
-    private OnInterrupt(Runnable cleanup, long graceMillis) {
+    OnInterrupt(Runnable cleanup, long graceMillis) {
         this.cleanup = cleanup;
         this.graceMillis = graceMillis;
     }
@@ -43,10 +43,6 @@ public final class OnInterrupt {
         } finally {
             removeHook(hook);
         }
-    }
-
-    static OnInterrupt ofThisThread(Runnable cleanup, long graceMillis) {
-        return new OnInterrupt(cleanup, graceMillis);
     }
 
     <T> T run(Callable<T> task) throws Exception {

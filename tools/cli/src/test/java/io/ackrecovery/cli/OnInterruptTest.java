@@ -35,7 +35,7 @@ class OnInterruptTest {
     void interruptsTheTaskAndCleansUpAfterItsEnd() throws Exception {
         AtomicBoolean ended = new AtomicBoolean();
         AtomicBoolean endedBeforeCleanup = new AtomicBoolean();
-        OnInterrupt watch = OnInterrupt.ofThisThread(() -> endedBeforeCleanup.set(ended.get()), LONG);
+        OnInterrupt watch = new OnInterrupt(() -> endedBeforeCleanup.set(ended.get()), LONG);
         Thread hook = new Thread(watch::interrupt);
 
         assertThatThrownBy(() -> watch.run(() -> {
@@ -55,7 +55,7 @@ class OnInterruptTest {
 
     @Test
     void throwsInterruptedExceptionWhateverTheTaskThrows() throws Exception {
-        OnInterrupt watch = OnInterrupt.ofThisThread(() -> cleanedUp.set(true), LONG);
+        OnInterrupt watch = new OnInterrupt(() -> cleanedUp.set(true), LONG);
         Thread hook = new Thread(watch::interrupt);
 
         assertThatThrownBy(() -> watch.run(() -> {
@@ -73,7 +73,7 @@ class OnInterruptTest {
 
     @Test
     void cleansUpEvenIfTheTaskIgnoresTheInterrupt() throws Exception {
-        OnInterrupt watch = OnInterrupt.ofThisThread(() -> cleanedUp.set(true), 1);
+        OnInterrupt watch = new OnInterrupt(() -> cleanedUp.set(true), 1);
         Thread hook = new Thread(watch::interrupt);
 
         watch.run(() -> {

@@ -121,7 +121,6 @@ record BrokerFacts(
 
         static final Transactions NONE = new Transactions(0, false, Sample.NONE, Sample.NONE, List.of());
 
-        /** Brokers before 1.7.0 send no cautions. Their answer is then refused as one of another format. */
         Transactions {
             cautions = List.copyOf(cautions);
         }

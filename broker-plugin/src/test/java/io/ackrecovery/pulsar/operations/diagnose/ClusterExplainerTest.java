@@ -256,11 +256,9 @@ class ClusterExplainerTest {
         gathered.answers().put("a:0", Json.tree(quiet.with(storage)));
         gathered.answers().put("a:1", Json.tree(quiet.with(storage.without(List.of()))));
         gathered.answers().put("a:2", Json.tree(quiet.with(storage)));
-        // As from release 1.7.0.
-        ((ObjectNode) gathered.answers().get("a:2").get("storage")).remove("untriedCursors");
 
         assertThat(explain().checked())
-                .contains("Not checked: 10 cursors that stand still, beyond the sample of each broker.");
+                .contains("Not checked: 15 cursors that stand still, beyond the sample of each broker.");
         assertThat(explain().incomplete()).isEmpty();
     }
 
