@@ -76,7 +76,7 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
 
     private final AtomicReference<CompletableFuture<Void>> closed = new AtomicReference<>();
 
-    /** Counts the requests and scans, so that each can tell whether a later one has begun. */
+    /** Numbers the requests and scans. One with a lower number is outdated. */
     private final AtomicLong reads = new AtomicLong();
 
     private final Losses losses;
@@ -468,10 +468,9 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
     }
 
     private LogBatch batchOf(LogPosition start, List<LogEntry> entries) {
-        List<LogEntry> needed = entries.stream()
-                .filter(entry -> entry != EntrySource.OMITTED
-                        && skipDeleted(entry.position()).equals(entry.position()))
-                .toList();
+        List<LogEntry> needed = new ArrayList<>(entries);
+        needed.removeIf(entry ->
+                entry == EntrySource.OMITTED || !skipDeleted(entry.position()).equals(entry.position()));
         LogPosition next = chain.nextValid(new LogPosition(start.ledgerId(), start.entryId() + entries.size()));
         if (next.isAfter(chain.end()) || next.ledgerId() != start.ledgerId()) {
             lane.windows().onLedgerEnded(lane.priority());

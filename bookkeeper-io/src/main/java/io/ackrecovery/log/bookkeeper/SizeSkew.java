@@ -29,6 +29,9 @@ final class SizeSkew {
 
     /** @param averageBytes of the stored entries, without those that were omitted */
     synchronized void onRead(long first, List<LogEntry> read, long averageBytes) {
+        if (ledgerAverageBytes < MIN_AVERAGE_BYTES) {
+            return;
+        }
         hasReadStart |= first == 0;
         long count = read.stream()
                 .filter(entry -> !EntrySource.OMITTED.equals(entry))
@@ -38,9 +41,6 @@ final class SizeSkew {
     }
 
     synchronized boolean expectsLargeEntries() {
-        return hasReadStart
-                && ledgerAverageBytes >= MIN_AVERAGE_BYTES
-                && entries >= MIN_ENTRIES
-                && bytes / entries < ledgerAverageBytes / MUCH_SMALLER;
+        return hasReadStart && entries >= MIN_ENTRIES && bytes / entries < ledgerAverageBytes / MUCH_SMALLER;
     }
 }

@@ -26,6 +26,12 @@ public record Priority(boolean urgent, long bytes, long number, Optional<String>
         this(urgent, bytes, number, Optional.empty());
     }
 
+    /** Each read looks its log up in several tables. */
+    @Override
+    public int hashCode() {
+        return Long.hashCode(number);
+    }
+
     /**
      * The same number for logs of similar size, which can share a group in a {@link Window}. It is the logarithm
      * of the bytes to the base {@link #GROUP_FACTOR}. Urgent logs have classes of their own, with negative numbers.

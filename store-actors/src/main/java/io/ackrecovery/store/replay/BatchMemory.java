@@ -1,7 +1,7 @@
 package io.ackrecovery.store.replay;
 
-import com.google.common.collect.Sets;
 import io.ackrecovery.log.LogBatch;
+import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.internal.budget.Budgeted;
 import io.ackrecovery.log.internal.budget.ReadBudget;
@@ -11,8 +11,6 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.IdentityHashMap;
 import java.util.OptionalInt;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Keeps the batches of one attempt within the node's {@link ReadBudget}. It sizes each read by the latest batch, and
@@ -71,9 +69,10 @@ final class BatchMemory {
 
     void onRead(LogBatch batch) {
         long entries = batch.entries().size();
-        long payloads = batch.entries().stream()
-                .mapToLong(entry -> entry.payload().length)
-                .sum();
+        long payloads = 0;
+        for (LogEntry entry : batch.entries()) {
+            payloads += entry.payload().length;
+        }
         if (entries > 0) {
             payloadPerEntry = Math.max(1, payloads / entries);
         }
@@ -84,9 +83,10 @@ final class BatchMemory {
     <R> DecodedBatch<R> onDecoded(DecodedBatch<R> batch) {
         int entries = batch.records().size();
         if (entries > 0) {
-            long records = batch.records().stream()
-                    .mapToLong(entry -> entry instanceof Collection<?> several ? several.size() : 1)
-                    .sum();
+            long records = 0;
+            for (R entry : batch.records()) {
+                records += entry instanceof Collection<?> several ? several.size() : 1;
+            }
             recordsPerEntry = records / entries;
             isMeasured = true;
             batches.merge(batch.batch(), (records - entries) * ReadBudget.RECORD_BYTES, Long::sum);
@@ -96,8 +96,7 @@ final class BatchMemory {
 
     /** Forgets the batches that neither of these has any more. */
     void keep(ReadAhead<?> reads, CurrentBatch<?> target) {
-        Stream<LogBatch> kept = Stream.concat(reads.held(), target.held());
-        batches.keySet().retainAll(kept.collect(Collectors.toCollection(Sets::newIdentityHashSet)));
+        batches.keySet().removeIf(batch -> !target.holds(batch) && !reads.holds(batch));
         memory.hold(held(), reads.isReading());
     }
 

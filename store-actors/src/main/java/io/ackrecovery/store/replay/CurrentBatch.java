@@ -7,7 +7,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The batch that the target of an attempt is applying, with its deadline. Records and reports the progress. */
@@ -37,8 +36,9 @@ final class CurrentBatch<R> {
         return late;
     }
 
-    Stream<LogBatch> held() {
-        return Stream.ofNullable(batch).map(DecodedBatch::batch);
+    @SuppressWarnings("ReferenceEquality") // Equal batches take their memory twice.
+    boolean holds(LogBatch read) {
+        return batch != null && batch.batch() == read;
     }
 
     void apply(DecodedBatch<R> next) {

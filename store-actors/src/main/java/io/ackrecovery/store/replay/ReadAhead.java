@@ -1,12 +1,12 @@
 package io.ackrecovery.store.replay;
 
+import com.google.common.collect.Iterables;
 import io.ackrecovery.log.LogBatch;
 import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogPosition;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * Reads ahead for one attempt: one read at a time and a bounded number of batches that wait to be applied. Checks each batch
@@ -108,8 +108,9 @@ final class ReadAhead<R> {
         return waiting.poll();
     }
 
-    Stream<LogBatch> held() {
-        return Stream.concat(waiting.stream().map(DecodedBatch::batch), undecoded.stream());
+    @SuppressWarnings("ReferenceEquality") // Equal batches take their memory twice.
+    boolean holds(LogBatch batch) {
+        return Iterables.any(undecoded, each -> each == batch) || Iterables.any(waiting, each -> each.batch() == batch);
     }
 
     /** The number of waiting batches. */
