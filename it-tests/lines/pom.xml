@@ -27,6 +27,7 @@
     <upgrade.from>none</upgrade.from>
     <!-- The JVM verifies here that the plug-in's classes fit those of the line. -->
     <test.jvm.verifier/>
+    <lines.warnings>-Werror</lines.warnings>
     <byte-buddy.version>1.18.3</byte-buddy.version>
     <it-tests>${project.basedir}/../..</it-tests>
   </properties>
@@ -171,6 +172,13 @@
       </modules>
     </profile>
     <profile>
+      <!-- For .ci/pulsar, which writes that module's POM. -->
+      <id>installed</id>
+      <modules>
+        <module>pulsar-installed</module>
+      </modules>
+    </profile>
+    <profile>
       <!-- Copies the dependencies for bin/fault-test and bin/differential-test. -->
       <id>benchmark</id>
       <build>
@@ -230,7 +238,7 @@
           <compilerArgs combine.self="override">
             <!-- "path" speaks of the folder for main classes, which these modules do not have. -->
             <arg>-Xlint:all,-classfile,-path</arg>
-            <arg>-Werror</arg>
+            <arg>${lines.warnings}</arg>
           </compilerArgs>
         </configuration>
       </plugin>

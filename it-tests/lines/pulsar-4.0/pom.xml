@@ -159,6 +159,25 @@
         <pulsar.version>${other.pulsar}</pulsar.version>
         <bookkeeper.version>${other.bookkeeper}</bookkeeper.version>
       </properties>
+      <dependencies>
+        <dependency>
+          <!-- The proxy of 4.0.8 does not run with the Jetty of later releases. -->
+          <groupId>org.apache.pulsar</groupId>
+          <artifactId>pulsar-proxy</artifactId>
+          <version>${other.pulsar}</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>org.apache.logging.log4j</groupId>
+              <artifactId>log4j-slf4j2-impl</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>jetcd-core-shaded</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
     </profile>
   </profiles>
 </project>

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stores the property of a topic that has had transactions, and closes the topic if that write fences it. Either its
- * answer was lost, or it has met a termination, for which Pulsar 4 does not take the lock of the metadata. Pulsar closes
+ * answer was lost, or it has met a termination, for which Pulsar 4.0.8 does not take the lock of the metadata. Pulsar closes
  * a fenced topic only when a client sends or subscribes. Until then, consumers get nothing and no transaction can end.
  */
 record TransactionsMark(PersistentTopic topic) {

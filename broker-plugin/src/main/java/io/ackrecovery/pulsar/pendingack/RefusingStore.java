@@ -211,7 +211,7 @@ final class RefusingStore implements PendingAckStore {
     public CompletableFuture<Void> closeAsync() {
         Exception closed = HandleExceptions.closedUnderReplay(live.log().name());
         replayed.completeExceptionally(closed);
-        // Since Pulsar 5.0, a handle that is closed before it requests the replay never answers its clients.
+        // Since Pulsar 4.0.14, a handle that is closed before it requests the replay never answers its clients.
         handle().pendingAckHandleFuture().completeExceptionally(closed);
         return completedFuture(null);
     }

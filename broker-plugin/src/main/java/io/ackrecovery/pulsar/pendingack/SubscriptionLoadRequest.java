@@ -304,7 +304,7 @@ final class SubscriptionLoadRequest implements LoadRequest {
     private CompletableFuture<Void> unload() {
         PendingAckHandleImpl handle = replay == null ? subscription.handle() : null;
         if (handle != null) {
-            // Since Pulsar 5.0, a handle that is closed before it has its store never requests the replay, and never
+            // Since Pulsar 4.0.14, a handle that is closed before it has its store never requests the replay, and never
             // answers its clients.
             handle.pendingAckHandleFuture().completeExceptionally(HandleExceptions.closedUnderReplay(log()));
         }

@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.stream.Stream;
 import org.apache.bookkeeper.common.util.OrderedScheduler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -139,8 +138,8 @@ class CompatibilityTest {
     @Test
     void everyReleaseButThoseOfTheManualGetsAWarning() throws IOException {
         assertThat(Files.readAllLines(Path.of("../docs/install.md")).stream()
-                        .filter(line -> line.endsWith(" or later |"))
-                        .flatMap(row -> Stream.of(row.split(" \\| ", -1)[1].split(", ", -1))))
+                        .filter(line -> line.contains(" or later | "))
+                        .map(row -> row.split(" ", -1)[1]))
                 .containsExactlyElementsOf(UnsupportedPulsar.TESTED)
                 .allMatch(version -> UnsupportedPulsar.warning(version).isEmpty());
         assertThat(UnsupportedPulsar.warning("5.0.99").orElseThrow()).startsWith("Pulsar 5.0.99 is untested");
@@ -171,7 +170,7 @@ class CompatibilityTest {
     @Test
     void theErrorAndTheManualNameTheOldestReleases() throws IOException {
         assertThat(start(new ChangedPulsar(Member.WRITER).remove()).get(0)).contains(UnsupportedPulsar.OLDEST);
-        assertThat(Path.of("../docs/development/corrections.md")).content().contains(UnsupportedPulsar.OLDEST);
+        assertThat(Path.of("../docs/install.md")).content().contains(UnsupportedPulsar.OLDEST);
     }
 
     @Test

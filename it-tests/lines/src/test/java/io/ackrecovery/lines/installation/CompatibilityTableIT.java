@@ -17,20 +17,17 @@ class CompatibilityTableIT {
     @Test
     void theTableNamesTheTestedVersions() throws Exception {
         String version = PulsarVersion.getVersion();
-        String line = version.substring(0, version.lastIndexOf('.'));
+        String start = Release.isDefault() ? version + " " : version.substring(0, version.indexOf('.') + 1);
 
         List<String> row = Files.readAllLines(Path.of("../../../docs/install.md")).stream()
-                .filter(text -> text.startsWith("| " + line + " "))
+                .filter(text -> text.startsWith("| " + start))
                 .map(text -> List.of(text.split(" *\\| *")))
                 .findFirst()
-                .orElseThrow(() -> new AssertionError("no row for Pulsar " + line));
+                .orElseThrow(() -> new AssertionError("no row for Pulsar " + start));
 
         assertThat(version).isEqualTo(System.getProperty("ackrecovery.pulsar"));
-        if (Release.isDefault()) {
-            assertThat(row.get(2).split(", ")).as("tested versions").contains(version);
-        }
         assertThat(Runtime.version().feature())
                 .as("Java version")
-                .isGreaterThanOrEqualTo(Integer.parseInt(row.get(3).replace(" or later", "")));
+                .isGreaterThanOrEqualTo(Integer.parseInt(row.get(2).replace(" or later", "")));
     }
 }
