@@ -103,13 +103,13 @@ public final class AckRecoveryServlet extends GenericServlet implements Addition
         return PATH + "/api";
     }
 
-    /** Called by Pulsar 4.2 and later. */
+    /** Called by Pulsar 4.0.10 and later. */
     @Override
     public Object getServletInstance() {
         return this;
     }
 
-    /** Called by Pulsar 4.0, whose version of Jetty has this class. */
+    /** Called by Pulsar 4.0.8 and 4.0.9, whose version of Jetty has this class. */
     public ServletHolder getServletHolder() {
         return new ServletHolder(this);
     }

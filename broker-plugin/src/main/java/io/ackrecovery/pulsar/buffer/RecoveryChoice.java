@@ -52,7 +52,7 @@ final class RecoveryChoice implements AbortedTxnProcessor {
 
     @Override
     public CompletableFuture<Position> recoverFromSnapshot() {
-        // Pulsar 4 replays on the thread that completes the result, which must not be that of the metadata store.
+        // Pulsar 4.0.8 and 4.2.4 replay on the thread that completes the result. That must not be a metadata thread.
         Executor executor = broker.getTransactionExecutorProvider().getExecutor(this);
         return readLosses(1)
                 .thenComposeAsync(

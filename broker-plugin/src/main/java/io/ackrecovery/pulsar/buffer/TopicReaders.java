@@ -86,7 +86,7 @@ record TopicReaders(PersistentTopic topic, Losses losses, Set<ManagedCursor> wat
 
     /**
      * Whether a replicator can still run into a skipped ledger. Pulsar opens a ledger before it leaves out acknowledged
-     * entries, and a replicator of 4.0 never reads again after a failure. Unless its cursor then stands at the loss, no
+     * entries, and a replicator of 4.0.8 never reads again after a failure. Unless its cursor then stands at the loss, no
      * diagnosis shows why.
      */
     private boolean wouldStall(ManagedCursor replicator, long ledger) {
