@@ -163,7 +163,7 @@ public final class ManagedLedgerLogs implements PendingAckLogs {
      *
      * @param isNeeded false if the log may be trimmed for that
      */
-    public CompletableFuture<Boolean> isIdle(String name, boolean isNeeded, Predicate<LogEntry> harmless) {
+    public CompletableFuture<Boolean> trimIfIdle(String name, boolean isNeeded, Predicate<LogEntry> harmless) {
         StoredMetadata stored = new StoredMetadata(factory.getMetaStore(), client, config(name));
         return new ReadOnlyLogs(stored, batches).rest(name).thenCompose(found -> {
             Rest rest = found.orElse(null);

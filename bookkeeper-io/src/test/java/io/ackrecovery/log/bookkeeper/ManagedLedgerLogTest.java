@@ -162,7 +162,7 @@ class ManagedLedgerLogTest {
     private boolean isIdle(boolean isNeeded, LogPosition harmless) {
         ManagedLedgerLogs opener = new ManagedLedgerLogs(logs.factory, logs.client, log -> logs.config(), READS);
         return Answers.of(
-                opener.isIdle(name, isNeeded, entry -> entry.position().equals(harmless)));
+                opener.trimIfIdle(name, isNeeded, entry -> entry.position().equals(harmless)));
     }
 
     @Test

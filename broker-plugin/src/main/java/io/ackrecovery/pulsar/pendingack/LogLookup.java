@@ -94,7 +94,7 @@ final class LogLookup {
             if (claim.isShared()) {
                 needed = OwnRecords.mayExist(live, log, recovery);
             } else if (mayStayClosed && claim.isExclusive()) {
-                needed = log.isIdle(recovery.settings(), recovery.batches(), !hasStoredAll)
+                needed = log.trimIfIdle(recovery.settings(), recovery.batches(), !hasStoredAll)
                         .thenApply(isIdle -> !isIdle);
             } else {
                 needed = CompletableFuture.completedFuture(true);

@@ -115,7 +115,7 @@ public record TopicLog(
      *
      * @param isNeeded false if the subscription has stored all acknowledgements in the log, so that they may be deleted
      */
-    public CompletableFuture<Boolean> isIdle(RecoverySettings settings, BatchReads batches, boolean isNeeded) {
+    public CompletableFuture<Boolean> trimIfIdle(RecoverySettings settings, BatchReads batches, boolean isNeeded) {
         // After a timeout the log is opened, so a late answer must not trim it.
         AtomicBoolean answered = new AtomicBoolean();
         Predicate<LogEntry> harmless = entry -> !answered.get() && acknowledgesNothing(entry);
@@ -123,7 +123,7 @@ public record TopicLog(
                         settings.store().readTimeout(),
                         ledgers()
                                 .thenCompose(found -> found.map(ledgers -> logs(batches, ledgers)
-                                                .isIdle(name, isNeeded, harmless)
+                                                .trimIfIdle(name, isNeeded, harmless)
                                                 .thenCompose(idle -> idle
                                                         ? hasTrustedEnd(ledgers)
                                                         : CompletableFuture.completedFuture(false)))
