@@ -94,7 +94,7 @@ class ExamplesTest {
     @Test
     void theClusterOfTheManualHasTheLimitThatItPromises() throws IOException {
         String page = Project.read("docs/cluster.md");
-        String section = page.substring(page.indexOf("### Fixed limits"));
+        String section = page.substring(page.indexOf("## Set up"));
         Properties lines = new Properties();
         lines.load(new StringReader(section.split("```", -1)[1]));
         Config reference = ConfigFactory.defaultReference();
@@ -110,8 +110,16 @@ class ExamplesTest {
         assertThat(governor.fixedLimits()).isTrue();
         assertThat(section)
                 .containsIgnoringWhitespaces(
-                        "may run %d retries at once".formatted(governor.maxAttempts()),
-                        "suit %d nodes".formatted(governor.maxAttempts() / governor.fallbackPermits()));
+                        "together run %d retries at once".formatted(governor.maxAttempts()),
+                        "suits up to %d brokers".formatted(governor.maxAttempts() / governor.fallbackPermits()));
+        String limit = "ackRecoveryClusterMaxAttempts=%d ackRecoveryClusterFallbackPermits=%d"
+                .formatted(governor.maxAttempts(), governor.fallbackPermits());
+        assertThat(section).contains("helm.sh pulsar cluster " + limit + "\n");
+        assertThat(Project.read("docs/performance.md"))
+                .as("the limit that is measured")
+                .contains(
+                        "`max-attempts=%d`".formatted(governor.maxAttempts()),
+                        "`fallback-permits=%d`".formatted(governor.fallbackPermits()));
     }
 
     @Test
