@@ -1,6 +1,7 @@
 # Computes a step of helm.sh. The input is all values of a release. The output has those of its lists and strings
 # that the step changes, each in full, because Helm does not merge them.
 # $plugin and $cluster are pulsar-values.yaml and cluster-values.yaml. The arguments are those of helm.sh after the release.
+include "helm-entries";
 
 def fail($message): "helm.sh: \($message)\n" | halt_error(1);
 
@@ -20,12 +21,8 @@ def put($entries):
   def id: [.name, .subPath];
   reduce $entries[] as $new (.; if any(id == ($new | id)) then map(if id == ($new | id) then $new else . end) else . + [$new] end);
 
-def is_ours: .name | IN("ack-recovery", "ack-recovery-tools", "ack-recovery-cluster");
-def is_our_provider: (.name | endswith("ProviderClassName")) and (.value // "" | startswith("io.ackrecovery."));
 def names: split(",") | map(gsub("^\\s+|\\s+$"; "") | select(. != ""));
 def names_our_servlet: (.name | endswith("additionalServlets")) and (.value // "" | names | any(. == "ack-recovery"));
-def variable($setting): "PULSAR_PREFIX_" + $setting;
-def is_our_setting: is_our_provider or (.name | startswith(variable("ackRecovery")));
 
 # Takes the values of a pod, and gives the entry that sets this setting of Pulsar, or null. The prefix wins, then extraEnvs.
 def entry($setting):
@@ -113,12 +110,20 @@ def add_command:
   | if [.additionalCommand | scan("customCommandFactories=[^$][^ ]*")][-1] // "ack-recovery" | contains("ack-recovery") then .
     else fail("toolset.additionalCommand sets customCommandFactories: move that list to toolset.configData.PULSAR_PREFIX_customCommandFactories") end;
 
+# The kubelet would not start our containers in a pod that runs as root.
+def allow_root($defaults):
+  if (.securityContext.runAsUser // $defaults.runAsUser) == 0
+  then .initContainers |= map(if is_ours and .securityContext.runAsUser == null then del(.securityContext.runAsNonRoot) else . end)
+  else . end;
+
 def install($plugin_image; $tools_image):
-  .broker |= (add_providers | add_folder | add_servlet | add_default("narExtractionDirectory"))
+  .podSecurityContext as $defaults
+  | .broker |= (add_providers | add_folder | add_servlet | add_default("narExtractionDirectory"))
   | (.broker | entry("additionalServletDirectory") | text | rtrimstr("/")
       | if startswith("/") then . else "/pulsar/" + ltrimstr("./") end) as $servlets
   | .broker |= add_files($plugin.broker; $plugin_image; $servlets)
-  | .toolset |= (add_files($plugin.toolset; $tools_image; $servlets) | add_command);
+  | .toolset |= (add_files($plugin.toolset; $tools_image; $servlets) | add_command)
+  | (.broker, .toolset) |= allow_root($defaults);
 
 def remove:
   .toolset |= (remove_files | remove_command)
@@ -131,7 +136,7 @@ def remove:
 def apply($settings):
   reduce $settings[] as $setting (.;
     ([$setting | capture("^(?<name>ackRecovery[A-Za-z0-9]+)(=(?<value>.*)|-)$")][0]
-      // fail("'\($setting)' is neither ackRecoveryNAME=VALUE nor ackRecoveryNAME-")
+      // fail("'\($setting | sub("=.*"; "=..."; "p"))' is neither ackRecoveryNAME=VALUE nor ackRecoveryNAME-")
       | .name |= variable(.)) as $entry
     | .broker.extraEnvs |= if $entry.value then put([$entry]) else map(select(.name != $entry.name)) end);
 

@@ -19,6 +19,13 @@ broker:
       resources: &resources
         requests: {cpu: 100m, memory: 256Mi}
         limits: {cpu: 100m, memory: 256Mi}
+      # The profile "restricted". If the pod runs as root, leave out runAsNonRoot.
+      securityContext: &restricted
+        allowPrivilegeEscalation: false
+        capabilities: {drop: [ALL]}
+        readOnlyRootFilesystem: true
+        runAsNonRoot: true
+        seccompProfile: {type: RuntimeDefault}
       volumeMounts: &files
         - {name: ack-recovery, mountPath: /ack-recovery-files}
   extraVolumes:
@@ -61,6 +68,7 @@ toolset:
       image: &image ack-recovery:${project.version}
       command: *install-plugin
       resources: *resources
+      securityContext: *restricted
       volumeMounts: *files
     - name: ack-recovery-tools
       image: *image
@@ -77,6 +85,7 @@ toolset:
           chmod 755 /ack-recovery-files/command
           ln -sf /tmp/broker.conf /ack-recovery-files/conf
       resources: *resources
+      securityContext: *restricted
       volumeMounts: *files
   extraVolumes:
     - *volume

@@ -1,5 +1,13 @@
 # The operator's values in .ci/kubernetes: the smallest Pulsar with a proxy, and own entries wherever the plug-in has some.
+defaultPulsarImageRepository: apachepulsar/pulsar-all
 defaultPulsarImageTag: 4.0.8
+# The profile "restricted", and a read-only root file system.
+podSecurityContext: {runAsNonRoot: true, runAsUser: 10000}
+containerSecurityContext: &restricted
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}
+  seccompProfile: {type: RuntimeDefault}
 affinity: {anti_affinity: false}
 victoria-metrics-k8s-stack: {enabled: false}
 components: {autorecovery: false}
@@ -38,7 +46,11 @@ broker:
     managedLedgerDefaultWriteQuorum: "1"
     managedLedgerDefaultAckQuorum: "1"
   initContainers: &init
-    - {name: own, image: "apachepulsar/pulsar-all:4.0.8", command: [touch, /own/file], volumeMounts: [{name: own, mountPath: /own}]}
+    - name: own
+      image: apachepulsar/pulsar-all:4.0.8
+      command: [touch, /own/file]
+      securityContext: *restricted
+      volumeMounts: [{name: own, mountPath: /own}]
   extraVolumes: &volumes
     - {name: own, emptyDir: {}}
   extraVolumeMounts: &mounts

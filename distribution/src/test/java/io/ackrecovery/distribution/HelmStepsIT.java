@@ -1,30 +1,26 @@
 package io.ackrecovery.distribution;
 
+import static io.ackrecovery.distribution.Jq.DEPLOY;
+import static io.ackrecovery.distribution.Jq.JSON;
+import static io.ackrecovery.distribution.Jq.merge;
+import static io.ackrecovery.distribution.Jq.yaml;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.yaml.snakeyaml.Yaml;
 
-/** The function of {@code deploy/helm.jq} on tables of values, and the refusals of the scripts. Needs no Helm. */
+/** The function of {@code deploy/helm.jq} on tables of values. Needs no Helm. */
 class HelmStepsIT {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Path DEPLOY = Path.of("src/main/deploy").toAbsolutePath();
     private static final String INSTALL = "install plugin:2 tools:2";
     private static final String CHART = """
             bookkeeper: {replicaCount: 4}
@@ -32,12 +28,9 @@ class HelmStepsIT {
             toolset: {initContainers: [], extraVolumes: [], extraVolumeMounts: [], additionalCommand: ""}
             """;
 
-    @TempDir
-    private static Path folder;
-
     @BeforeAll
     static void needsJq() throws Exception {
-        assumeTrue(Ran.in(folder, "sh", "-c", "command -v jq").code() == 0, "jq is not installed");
+        Jq.assumeInstalled();
     }
 
     @ParameterizedTest
@@ -157,7 +150,7 @@ class HelmStepsIT {
     void theValuesOfTheLastReleaseAreUpgradedAndRemoved() throws Exception {
         JsonNode last = merge(yaml(CHART), yaml(released()));
 
-        assertThat(after(last, INSTALL)).isEqualTo(after(yaml(CHART), INSTALL + " ackRecoveryAccessReads=authorized"));
+        assertThat(after(last, INSTALL)).isEqualTo(after(yaml(CHART), INSTALL));
         assertThat(after(last, "remove")).isEqualTo(yaml(CHART));
     }
 
@@ -216,51 +209,30 @@ class HelmStepsIT {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "pulsar, failed, 4.7.0, the last revision of r is failed",
-        "pulsar, pending-upgrade, 4.7.0, the last revision of r is pending-upgrade",
-        "pulsar, deployed, 4.6.1, r has the chart 4.6.1",
-        "pulsar, deployed, 4.7.0, renders other objects than r has",
-        "other, deployed, 4.7.0, not a release of the chart pulsar"
-    })
-    void theScriptUpgradesNoReleaseThatItCannotKeep(
-            String chart, String status, String version, String reason, @TempDir Path bin) throws Exception {
-        Path helm = Files.writeString(bin.resolve("stub"), """
-                case "$1 $2" in
-                  'get metadata') echo '{"chart": "%s", "status": "%s", "version": "%s", "namespace": "n"}' ;;
-                  'get values') echo '{"broker": {"initContainers": [{"name": "ack-recovery"}]}, "toolset": {}}' ;;
-                  'show chart') echo 'version: 4.7.0' ;;
-                  template*) echo '{}' ;;
-                  'get manifest') echo 'kind: Patched' ;;
-                  upgrade*) case "$*" in *--dry-run*) echo '{"manifest": "kind: Stock"}' ;; *) echo unexpected >&2 ;; esac ;;
-                  *) echo "unexpected $*" >&2; exit 9 ;;
-                esac
-                """.formatted(chart, status, version));
-        assertThat(helm.toFile().setExecutable(true)).isTrue();
-        Ran.link(bin, "helm", helm);
-        Ran.link(bin, "kubectl", helm);
+    @CsvSource(delimiter = '|', textBlock = """
+            {}                                                                                       | true  | true
+            podSecurityContext: {runAsUser: 0}                                                       | false | false
+            broker: {securityContext: {runAsUser: 0}}                                                | false | true
+            {podSecurityContext: {runAsUser: 0}, toolset: {securityContext: {runAsUser: 10000}}}     | false | true
+            """)
+    void ourContainersAreRestrictedAndStillStartInAPodOfRoot(String own, boolean broker, boolean toolset)
+            throws Exception {
+        JsonNode values = after(merge(yaml(CHART), yaml(own)), INSTALL);
 
-        Ran ran = Ran.in(
-                folder,
-                Map.of("PATH", bin + ":" + System.getenv("PATH")),
-                DEPLOY.resolve("helm.sh").toString(),
-                "r",
-                "remove");
-
-        assertThat(ran.output()).contains(reason).doesNotContain("unexpected");
-        assertThat(ran.code()).isEqualTo(1);
-    }
-
-    @Test
-    void theReleaseTestSaysWhatItNeeds() throws Exception {
-        Ran ran = Ran.in(Path.of(".."), "bash", ".ci/kubernetes");
-
-        assertThat(ran.output()).contains("Missing option: --kubeconfig", "This test needs a Kubernetes");
-        assertThat(ran.code()).isEqualTo(2);
+        JsonNode restricted = yaml("""
+                allowPrivilegeEscalation: false
+                capabilities: {drop: [ALL]}
+                readOnlyRootFilesystem: true
+                seccompProfile: {type: RuntimeDefault}
+                """);
+        Map.of("broker", broker, "toolset", toolset)
+                .forEach((pod, nonRoot) -> assertThat(values.get(pod).get("initContainers"))
+                        .extracting(container -> container.get("securityContext"))
+                        .containsOnly(merge(restricted, yaml(nonRoot ? "runAsNonRoot: true" : "{}"))));
     }
 
     private static String released() throws IOException {
-        return Files.readString(Path.of("src/test/resources/kubernetes/values-1.7.0.yaml"));
+        return Files.readString(Path.of("src/test/resources/kubernetes/last-release.yaml"));
     }
 
     private static JsonNode variable(String setting, String value) {
@@ -272,37 +244,15 @@ class HelmStepsIT {
     }
 
     private static JsonNode changes(JsonNode values, String step) throws Exception {
-        Ran ran = jq(values, step);
-        ran.succeeded();
-        return JSON.readTree(ran.output());
+        return Jq.result(jq(values, step));
     }
 
     private static Ran jq(JsonNode values, String step) throws Exception {
-        Files.writeString(folder.resolve("values.json"), values.toString());
-        List<String> command = new ArrayList<>(List.of("sh", "-c", "jq \"$@\" < values.json", "jq"));
-        for (Map.Entry<String, String> file : Map.of("plugin", "pulsar-values.yaml", "cluster", "cluster-values.yaml")
-                .entrySet()) {
-            String json =
-                    yaml(Files.readString(DEPLOY.resolve(file.getValue()))).toString();
-            command.addAll(List.of("--argjson", file.getKey(), json));
-        }
-        command.addAll(List.of("--from-file", DEPLOY.resolve("helm.jq").toString(), "--args"));
-        command.addAll(List.of(step.split(" ")));
-        return Ran.in(folder, command.toArray(String[]::new));
-    }
-
-    /** As Helm does: maps are merged, and all else is replaced. */
-    private static JsonNode merge(JsonNode values, JsonNode changes) {
-        if (!values.isObject() || !changes.isObject()) {
-            return changes;
-        }
-        ObjectNode merged = values.deepCopy();
-        changes.properties()
-                .forEach(change -> merged.set(change.getKey(), merge(values.path(change.getKey()), change.getValue())));
-        return merged;
-    }
-
-    private static JsonNode yaml(String text) {
-        return JSON.valueToTree(new Yaml().load(text));
+        return Jq.run(
+                values,
+                Map.of(
+                        "plugin", yaml(Files.readString(DEPLOY.resolve("pulsar-values.yaml"))),
+                        "cluster", yaml(Files.readString(DEPLOY.resolve("cluster-values.yaml")))),
+                List.of(("--from-file helm.jq --args " + step).split(" ")));
     }
 }

@@ -320,7 +320,12 @@ class ReleaseArchiveIT {
     @Test
     void theStepsForHelmAreShippedUnchanged() {
         assertThat(home.resolve("deploy/helm.sh")).isExecutable();
-        for (String file : List.of("deploy/helm.sh", "deploy/helm.jq")) {
+        for (String file : List.of(
+                "deploy/helm.sh",
+                "deploy/helm.jq",
+                "deploy/helm-entries.jq",
+                "deploy/helm-checks.jq",
+                "deploy/helm-rollout.jq")) {
             assertThat(home.resolve(file)).hasSameBinaryContentAs(Path.of("src/main", file));
         }
     }

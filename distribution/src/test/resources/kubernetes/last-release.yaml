@@ -1,4 +1,4 @@
-# The Helm values of 1.7.0, which HelmStepsIT upgrades and removes.
+# The Helm values of the last release, which HelmStepsIT upgrades and removes.
 broker:
   initContainers:
     - name: ack-recovery
@@ -45,8 +45,6 @@ broker:
       value: ack-recovery
     - name: PULSAR_PREFIX_narExtractionDirectory
       value: ./unpacked
-    - name: PULSAR_PREFIX_ackRecoveryAccessReads
-      value: authorized
 
 toolset:
   initContainers:
@@ -63,8 +61,12 @@ toolset:
         - |
           cp pulsar/cliextensions/ack-recovery-pulsar-admin.nar /ack-recovery-files/commands.nar
           cp pulsar/cliextensions/ack-recovery-tools.sh /ack-recovery-files/commands.sh
-          mkdir -p /ack-recovery-files/tools
+          mkdir -p /ack-recovery-files/tools /ack-recovery-files/conf
           cp -R bin conf lib /ack-recovery-files/tools
+          cp -R docs /ack-recovery-files
+          printf '%s\n' '#!/bin/sh' 'exec "${0%/*}/../ack-recovery/bin/ack-recovery" "$@"' > /ack-recovery-files/command
+          chmod 755 /ack-recovery-files/command
+          ln -sf /tmp/broker.conf /ack-recovery-files/conf
       resources: *resources
       volumeMounts: *files
   extraVolumes:
@@ -84,6 +86,18 @@ toolset:
     - name: ack-recovery
       mountPath: /pulsar/ack-recovery
       subPath: tools
+      readOnly: true
+    - name: ack-recovery
+      mountPath: /pulsar/bin/ack-recovery
+      subPath: command
+      readOnly: true
+    - name: ack-recovery
+      mountPath: /pulsar/docs
+      subPath: docs
+      readOnly: true
+    - name: ack-recovery
+      mountPath: /opt/pulsar/conf
+      subPath: conf
       readOnly: true
   additionalCommand: >-
     printf '\n%s\n' customCommandFactories=ack-recovery >> conf/client.conf;
