@@ -66,7 +66,10 @@ final class PendingAckHandler implements RecordHandler<PendingAckEntry> {
         });
         Optional<TopicPosition> settled = target.settled();
         Optional<LogPosition> upTo = trimIndex.trimmable(settled.orElse(TopicPosition.EARLIEST));
-        trimBlocked = settled.isPresent() && upTo.isEmpty() && trimIndex.size() > 0;
+        trimBlocked = trimIndex.size() > 0
+                && settled.or(target::markDeleted)
+                        .filter(reached -> trimIndex.trimmable(reached).isEmpty())
+                        .isPresent();
         return upTo;
     }
 

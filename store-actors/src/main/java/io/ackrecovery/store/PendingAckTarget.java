@@ -53,6 +53,14 @@ public interface PendingAckTarget {
     }
 
     /**
+     * The current mark-delete position of the subscription, which need not be durable; empty if it is unknown. Nothing is trimmed
+     * by it. While {@link #settled} is empty, it shows whether all entries of the log are still needed. Called like that method.
+     */
+    default Optional<TopicPosition> markDeleted() {
+        return Optional.empty();
+    }
+
+    /**
      * Describes the entries that the owner of the target has appended to the log since the replay, so that they can be trimmed
      * too; empty if there are none or they are unknown. Called like {@link #settled}.
      */

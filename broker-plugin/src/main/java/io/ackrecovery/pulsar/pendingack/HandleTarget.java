@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.pendingack;
 
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.pulsar.checkpoint.TopicPositions;
 import io.ackrecovery.store.PendingAckEntry;
 import io.ackrecovery.store.PendingAckTarget;
 import io.ackrecovery.store.PendingAckTarget.Appended;
@@ -175,6 +176,11 @@ final class HandleTarget implements PendingAckTarget {
     @Override
     public Optional<TopicPosition> settled() {
         return attached.settled().get();
+    }
+
+    @Override
+    public Optional<TopicPosition> markDeleted() {
+        return Optional.ofNullable(attached.markDelete().get()).map(TopicPositions::fromPulsar);
     }
 
     @Override

@@ -297,6 +297,7 @@ class HandleTargetTest {
     @Test
     void returnsTheSettledAndAppendedPositionsOfTheStore() {
         assertThat(target.settled()).contains(SETTLED);
+        assertThat(target.markDeleted()).contains(TopicPosition.EARLIEST);
         assertThat(target.appended()).contains(APPENDED);
     }
 

@@ -11,6 +11,7 @@ import io.ackrecovery.it.support.TransactionClient;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.apache.bookkeeper.mledger.impl.ManagedCursorImpl;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.transaction.Transaction;
@@ -39,10 +40,14 @@ class BrokerMetricsIT {
                 RunningBroker broker = cluster.run(BrokerCluster.OURS, conf -> {
                     conf.getProperties().setProperty("ackRecoverySupervisorHousekeepingInterval", "200ms");
                     conf.setManagedLedgerDefaultMarkDeleteRateLimit(0);
+                    conf.setManagedLedgerMaxUnackedRangesToPersistInMetadataStore(0);
                 })) {
             Message<Integer> first = acknowledgeAllButTheFirst(broker, topic);
+            // The cursor keeps its ledger through the unload, as through a crash. Nothing may be trimmed then.
+            Pause.until(() -> cursorOf(broker, topic).getState().equals("Open"));
             broker.unload(topic);
             try (Consumer<Integer> consumer = broker.client().subscribe(topic)) {
+                assertThat(cursorOf(broker, topic).getCursorLedger()).isNotNegative();
                 await(
                         broker,
                         metrics -> assertThat(metrics)
@@ -64,6 +69,10 @@ class BrokerMetricsIT {
                 await(broker, metrics -> assertThat(metrics).containsEntry("ack_recovery_untrimmable_logs", 0.0));
             }
         }
+    }
+
+    private static ManagedCursorImpl cursorOf(RunningBroker broker, String topic) {
+        return (ManagedCursorImpl) broker.subscription(topic).getCursor();
     }
 
     private static Message<Integer> acknowledgeAllButTheFirst(RunningBroker broker, String topic) throws Exception {

@@ -155,6 +155,19 @@ class RecoveredTest {
         assertThat(blocked()).containsExactly(true, false);
     }
 
+    /** A broker has no settled position while a crash could rewind the subscription. */
+    @Test
+    void reportsThatAlsoWithoutASettledPosition() {
+        store.target.markDelete(-1);
+        store.begin();
+        assertThat(blocked()).containsExactly(true);
+
+        store.target.markDelete(4);
+        housekeep();
+        assertThat(blocked()).containsExactly(true, false);
+        assertThat(store.logs.calls(LOG, Call.TRIM)).isZero();
+    }
+
     private List<Boolean> blocked() {
         return store.reports(RecoveryReport.TrimBlocked.class).stream()
                 .map(RecoveryReport.TrimBlocked::blocked)

@@ -20,6 +20,7 @@ final class ScriptedTarget implements PendingAckTarget {
     private final List<LogPosition> received = new ArrayList<>();
     private Function<List<PendingAckEntry>, CompletionStage<Void>> answer = entries -> done();
     private Supplier<Optional<TopicPosition>> settled = Optional::empty;
+    private Optional<TopicPosition> markDeleted = Optional.empty();
     private Appended appended;
     private OptionalInt withdrawn = OptionalInt.empty();
 
@@ -33,6 +34,11 @@ final class ScriptedTarget implements PendingAckTarget {
     @Override
     public Optional<TopicPosition> settled() {
         return settled.get();
+    }
+
+    @Override
+    public Optional<TopicPosition> markDeleted() {
+        return markDeleted;
     }
 
     @Override
@@ -71,6 +77,10 @@ final class ScriptedTarget implements PendingAckTarget {
 
     void settle(long entry) {
         settled = () -> Optional.of(new TopicPosition(9, entry));
+    }
+
+    void markDelete(long entry) {
+        markDeleted = Optional.of(new TopicPosition(9, entry));
     }
 
     void append(LogPosition upTo, long highestAcked) {
