@@ -8,6 +8,7 @@ import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.bookkeeper.EarlyPlan.Span;
 import io.ackrecovery.log.bookkeeper.LedgerReader.Lane;
 import io.ackrecovery.log.bookkeeper.ReadPipeline.Request;
+import io.ackrecovery.log.internal.Timing;
 import io.ackrecovery.log.internal.budget.Account;
 import io.ackrecovery.log.internal.budget.Room;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
@@ -19,7 +20,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,7 +40,7 @@ public final class EarlyReads {
      * For a request in flight, which the windows hedge like any other. A second one would double the load of a slow bookie,
      * and would not be answered sooner. Long, because a window that has had no answer yet cannot tell slow from hanging.
      */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    static final Duration PATIENCE = Duration.ofSeconds(10);
 
     /** A bookie counts the headers and the digest of an entry towards the size of a batch. */
     private static final int HEADER_BYTES = 64;
@@ -48,7 +48,7 @@ public final class EarlyReads {
     /** When many logs open at once, CPU time limits their load, and early reads only add requests. */
     static final int MAX_LOGS = 2;
 
-    private static final EarlyReads NONE = new EarlyReads(true);
+    private static final EarlyReads NONE = new EarlyReads(true, Timing.SYSTEM);
 
     /** @param ledger as it was when the request was made */
     private record Requested(LedgerMetadata ledger, Request request) {
@@ -65,11 +65,12 @@ public final class EarlyReads {
     private final NavigableMap<LogPosition, Requested> requests = new TreeMap<>();
 
     private final List<Runnable> cleanUps = new ArrayList<>();
-    private final CompletableFuture<Void> expiry = new CompletableFuture<>();
+    private final Timing timing;
     private volatile boolean closed;
 
-    private EarlyReads(boolean closed) {
+    private EarlyReads(boolean closed, Timing timing) {
         this.closed = closed;
+        this.timing = timing;
     }
 
     /** Has no entries. */
@@ -84,25 +85,13 @@ public final class EarlyReads {
      */
     static EarlyReads start(
             StoredMetadata stored, BatchReads batches, String log, List<Ledger> listed, @Nullable LedgerMetadata last) {
-        return start(stored, batches, log, listed, last, ReadPipeline.EXPIRY);
-    }
-
-    static EarlyReads start(
-            StoredMetadata stored,
-            BatchReads batches,
-            String log,
-            List<Ledger> listed,
-            @Nullable LedgerMetadata last,
-            Duration expiresAfter) {
         List<Ledger> ledgers = last == null || !batches.readsInAdvance() ? List.of() : EarlyPlan.closed(listed, last);
         if (ledgers.isEmpty() || !batches.earlyReads().tryAcquire()) {
             return none();
         }
-        EarlyReads early = new EarlyReads(false);
+        EarlyReads early = new EarlyReads(false, batches.timing());
         early.onClose(batches.earlyReads()::release);
-        early.expiry
-                .completeOnTimeout(null, expiresAfter.toMillis(), TimeUnit.MILLISECONDS)
-                .thenRun(early::close);
+        batches.timing().after(ReadPipeline.EXPIRY.toNanos(), early::close);
         LedgerOpener opener = new LedgerOpener(stored.client(), stored.config(), batches);
         Stages.call(() -> stored.storedMarkDelete(log, LogKind.of(log).cursor()))
                 .thenCompose(markDelete -> early.readAfter(markDelete, opener, log, ledgers))
@@ -253,11 +242,13 @@ public final class EarlyReads {
         });
     }
 
-    private static CompletableFuture<Void> whenEndedOrHanging(LedgerRead read) {
-        return read.entries()
-                .handle((entries, failure) -> true)
-                .completeOnTimeout(false, PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
-                .thenCompose(ended -> ended || !read.isQueued() ? completedFuture(null) : whenEndedOrHanging(read));
+    private CompletableFuture<Void> whenEndedOrHanging(LedgerRead read) {
+        CompletableFuture<Boolean> inTime = read.entries().handle((entries, failure) -> true);
+        if (!inTime.isDone()) {
+            timing.after(PATIENCE.toNanos(), () -> inTime.complete(false));
+        }
+        return inTime.thenCompose(
+                ended -> ended || !read.isQueued() ? completedFuture(null) : whenEndedOrHanging(read));
     }
 
     private synchronized Optional<Requested> requestOf(LogPosition entry, @Nullable LedgerMetadata opened) {
@@ -337,7 +328,6 @@ public final class EarlyReads {
             pending = List.copyOf(cleanUps);
             cleanUps.clear();
         }
-        expiry.complete(null);
         dropped.forEach(each -> ReadPipeline.drop(each.request()));
         pending.forEach(Runnable::run);
     }

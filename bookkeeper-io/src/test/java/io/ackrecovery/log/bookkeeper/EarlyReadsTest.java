@@ -10,7 +10,6 @@ import io.ackrecovery.log.LogClosed;
 import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.PendingAckLog;
-import io.ackrecovery.log.internal.ReadWindows;
 import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import java.time.Duration;
@@ -20,7 +19,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.client.BookKeeper;
@@ -31,8 +29,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The logs are read entry by entry, so that the requests show each entry that is read twice. */
 class EarlyReadsTest {
@@ -52,19 +50,15 @@ class EarlyReadsTest {
     @BeforeEach
     void connect() throws Exception {
         reader = new GatedClient(logs.bookKeeper.newClient());
-        batches = BatchReads.through(reader.client, RealLogs.READS.withoutBatches());
+        batches = reader.batches(RealLogs.READS.withoutBatches());
     }
 
     private EarlyReads start() {
-        return start(Duration.ofHours(1));
-    }
-
-    private EarlyReads start(Duration expiry) {
         StoredMetadata stored = new StoredMetadata(logs.factory.getMetaStore(), reader.client, logs.config());
         List<Ledger> listed = Answers.of(stored.ledgers(name));
         LedgerMetadata last = Answers.of(
                 logs.client.getLedgerMetadata(listed.get(listed.size() - 1).id()));
-        return EarlyReads.start(stored, batches, name, listed, last, expiry);
+        return EarlyReads.start(stored, batches, name, listed, last);
     }
 
     private EarlyReads readEarly(int entries) {
@@ -73,13 +67,8 @@ class EarlyReadsTest {
         return early;
     }
 
-    /** On a busy machine, a read can be repeated on the other copy. */
     private void awaitAnswers(int entries) {
-        await().until(() -> reader.requests() >= entries && isIdle());
-    }
-
-    private boolean isIdle() {
-        return ReadWindows.of(reader.client).use().stream().allMatch(use -> use.inFlight() + use.waiting() == 0);
+        await().until(() -> reader.requests() >= entries && reader.isIdle());
     }
 
     private PendingAckLog over(Writer owner, EarlyReads early) {
@@ -107,7 +96,7 @@ class EarlyReadsTest {
     private void assertReleased() {
         await().untilAsserted(() -> {
             assertThat(batches.budget().total()).as("budget").isZero();
-            assertThat(isIdle()).as("windows are idle").isTrue();
+            assertThat(reader.isIdle()).as("windows are idle").isTrue();
             assertThat(reader.openLedgers()).as("open ledgers").isZero();
         });
     }
@@ -337,8 +326,8 @@ class EarlyReadsTest {
             EarlyReads early = start();
             await().until(() -> reader.requests() >= 20);
             PendingAckLog log = over(owner, early);
-            CompletionStage<LogBatch> read = log.read(log.first(), 100, BYTES);
-            slow.completeOnTimeout(null, 2, TimeUnit.SECONDS);
+            CompletionStage<LogBatch> read = readWaiting(log, EarlyReads.PATIENCE.minusMillis(1));
+            slow.complete(null);
 
             assertThat(Answers.positions(Answers.of(read).entries())).isEqualTo(written);
             Answers.of(log.close());
@@ -348,19 +337,30 @@ class EarlyReadsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void aHangingReadIsPassed(int copies) {
+    @CsvSource({"1, PT10S", "2, PT1S"})
+    void aHangingReadIsPassed(int copies, Duration after) {
         List<LogPosition> written = writeCopies(copies);
         try (Writer owner = logs.writer(name)) {
             CompletableFuture<Void> hang = reader.holdReads();
             EarlyReads early = start();
             await().until(() -> reader.requests() >= 20);
             reader.passNewReads();
+            PendingAckLog log = over(owner, early);
 
-            assertThat(readAndClose(over(owner, early))).isEqualTo(written);
+            assertThat(Answers.positions(Answers.of(readWaiting(log, after)).entries()))
+                    .isEqualTo(written);
+            Answers.of(log.close());
             hang.complete(null);
         }
         assertReleased();
+    }
+
+    /** Lets this time pass while the first read of the log waits for an early request. */
+    private CompletionStage<LogBatch> readWaiting(PendingAckLog log, Duration time) {
+        CompletionStage<LogBatch> read = log.read(log.first(), 100, BYTES);
+        await().until(() -> reader.time.hasTimerIn(EarlyReads.PATIENCE));
+        reader.time.advance(time);
+        return read;
     }
 
     @Test
@@ -381,8 +381,7 @@ class EarlyReadsTest {
     @Test
     void nothingIsRequestedWithoutRoomInTheBudget() {
         List<LogPosition> written = logs.write(name, 1, 20);
-        batches = BatchReads.through(
-                reader.client,
+        batches = reader.batches(
                 new ReadSettings(false, Duration.ofSeconds(1), Duration.ofMinutes(1), 1_000, 1 << 20, 1 << 20));
         EarlyReads early = start();
         await().until(() -> reader.openLedgers() == 1);
@@ -395,10 +394,10 @@ class EarlyReadsTest {
     @Test
     void entriesThatNoLogTakesExpire() {
         List<LogPosition> written = logs.write(name, 1, 20);
-        CompletableFuture<Void> hold = reader.holdReads();
-        EarlyReads early = start(Duration.ofSeconds(3));
-        await().until(() -> reader.requests() >= 20);
-        hold.complete(null);
+        EarlyReads early = readEarly(20);
+        assertThat(batches.budget().total()).isPositive();
+
+        reader.time.advance(ReadPipeline.EXPIRY);
 
         assertReleased();
         assertThat(replay(early)).isEqualTo(written);

@@ -1,8 +1,11 @@
 package io.ackrecovery.log.bookkeeper;
 
 import com.google.common.reflect.Reflection;
+import io.ackrecovery.log.internal.ReadWindows;
+import io.ackrecovery.log.internal.VirtualTiming;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -17,11 +20,15 @@ import org.apache.bookkeeper.proto.BookieProtocol;
 import org.apache.bookkeeper.proto.BookkeeperInternalCallbacks.ReadEntryCallback;
 import org.apache.commons.lang3.reflect.FieldUtils;
 
-/** A client of real bookies whose opens and single reads a test can count, hold back or fail. Thread-safe. */
+/**
+ * A client of real bookies whose opens and single reads a test can count, hold back or fail. Its windows see only the
+ * time that the test lets pass, so a busy machine neither shrinks them nor causes hedges. Thread-safe.
+ */
 final class GatedClient implements AutoCloseable {
     private static final CompletableFuture<Void> OPEN = CompletableFuture.completedFuture(null);
 
     final BookKeeper client;
+    final VirtualTiming time = new VirtualTiming();
 
     private final AtomicInteger requests = new AtomicInteger();
     private final AtomicInteger opens = new AtomicInteger();
@@ -48,6 +55,15 @@ final class GatedClient implements AutoCloseable {
                 "ledgerManager",
                 Reflection.newProxy(LedgerManager.class, (self, method, given) -> onLedgerCall(ledgers, method, given)),
                 true);
+    }
+
+    BatchReads batches(ReadSettings settings) {
+        return new BatchReads(
+                settings, Optional.empty(), properties -> CompletableFuture.completedFuture(client), time);
+    }
+
+    boolean isIdle() {
+        return ReadWindows.of(client, time).use().stream().allMatch(use -> use.inFlight() + use.waiting() == 0);
     }
 
     int requests() {

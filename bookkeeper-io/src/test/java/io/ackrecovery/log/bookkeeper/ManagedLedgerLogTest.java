@@ -28,6 +28,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
+import java.util.stream.Stream;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
@@ -187,15 +188,22 @@ class ManagedLedgerLogTest {
     }
 
     @Test
-    void readsManyEntriesInOneBatch() {
+    void readsManyEntriesInOneBatch() throws Exception {
         logs.write(name, 1, 500);
-        PendingAckLog log = logs.open(name);
+        try (GatedClient reader = new GatedClient(logs.bookKeeper.newClient());
+                Writer owner = logs.writer(name)) {
+            BatchReads batches = reader.batches(new ReadSettings(true, Duration.ofHours(1)));
+            Answers.of(batches.prepare());
+            PendingAckLog log = logs.over(owner, reader.client, batches);
 
-        // The first reads are entry by entry, until the bookie has answered its probe. Then the window has to grow.
-        await().pollInterval(Duration.ofMillis(1))
-                .until(() ->
-                        Answers.of(log.read(log.first(), 400, BYTES)).entries().size() == 400);
-        Answers.of(log.close());
+            // The window grows with each answer.
+            assertThat(Stream.generate(() -> Answers.of(log.read(log.first(), 400, BYTES)))
+                            .limit(100))
+                    .anyMatch(batch -> batch.entries().size() == 400);
+
+            assertThat(reader.requests()).as("single reads").isZero();
+            Answers.of(log.close());
+        }
     }
 
     @Test

@@ -39,9 +39,10 @@ final class RealLogs implements AutoCloseable {
     }
 
     private RealLogs() throws Exception {
+        // No request may time out: a write that did would change its ensemble, and a read would ask another copy.
         bookKeeper = EmbeddedBookKeeper.builder()
                 .bookies(3)
-                .readTimeout(Duration.ofSeconds(1))
+                .readTimeout(Duration.ofMinutes(1))
                 .start();
         client = bookKeeper.newClient();
         factory = bookKeeper.newManagedLedgerFactory(client);
@@ -108,25 +109,17 @@ final class RealLogs implements AutoCloseable {
 
     /** A log over the open parts of the writer. */
     PendingAckLog over(Writer writer) {
-        return over(writer, client, READS);
+        return over(writer, client, BatchReads.through(client, READS));
     }
 
     /** The same, but read entry by entry, so that only {@code reader} is used. */
     PendingAckLog over(Writer writer, org.apache.bookkeeper.client.api.BookKeeper reader) {
-        return over(writer, reader, READS.withoutBatches());
+        return over(writer, reader, BatchReads.through(client, READS.withoutBatches()));
     }
 
-    private PendingAckLog over(Writer writer, org.apache.bookkeeper.client.api.BookKeeper reader, ReadSettings reads) {
-        return ManagedLedgerLog.asOfNow(parts(writer, reader, reads), Set.of(), Losses.NONE, upTo -> {});
-    }
-
-    private LogParts parts(Writer writer, org.apache.bookkeeper.client.api.BookKeeper reader, ReadSettings reads) {
-        return new LogParts(
-                writer.managedLedger(),
-                writer.cursor(),
-                factory.getMetaStore(),
-                reader,
-                BatchReads.through(client, reads));
+    PendingAckLog over(Writer writer, org.apache.bookkeeper.client.api.BookKeeper reader, BatchReads batches) {
+        LogParts parts = new LogParts(writer.managedLedger(), writer.cursor(), factory.getMetaStore(), reader, batches);
+        return ManagedLedgerLog.asOfNow(parts, Set.of(), Losses.NONE, upTo -> {});
     }
 
     /** The same client, but counting how many ledgers it opens. */

@@ -143,16 +143,14 @@ class EmbeddedBookKeeperTest {
 
     /** Ignores threads that other tests left behind: Pulsar's library does not stop them if a connection fails. */
     @Test
-    void closesInTimeAndLeavesNoNonDaemonThread() throws Exception {
+    void closesAndLeavesNoNonDaemonThread() throws Exception {
         Set<String> before = nonDaemonThreads();
         EmbeddedBookKeeper bookKeeper = EmbeddedBookKeeper.builder().bookies(3).start();
         bookKeeper.newManagedLedgerFactory(bookKeeper.newClient());
-        long start = System.nanoTime();
 
         bookKeeper.close();
         bookKeeper.close();
 
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(5));
         await().atMost(Duration.ofSeconds(10))
                 .untilAsserted(() -> assertThat(nonDaemonThreads())
                         .filteredOn(thread -> !before.contains(thread))

@@ -2,15 +2,16 @@ package io.ackrecovery.log.internal;
 
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.Optional;
 import java.util.PriorityQueue;
 
-/** Time that passes only when a test says so. */
+/** Time that passes only when a test says so. Any thread may read it and set timers. */
 public final class VirtualTiming implements Timing {
     private record Timer(long at, long number, Runnable task) {}
 
     private final PriorityQueue<Timer> timers =
             new PriorityQueue<>(Comparator.comparingLong(Timer::at).thenComparingLong(Timer::number));
-    private long now;
+    private volatile long now;
     private long made;
 
     @Override
@@ -25,15 +26,22 @@ public final class VirtualTiming implements Timing {
 
     public void advance(Duration time) {
         long end = now + time.toNanos();
-        while (!timers.isEmpty() && timers.element().at() <= end) {
-            Timer next = timers.remove();
-            now = next.at();
-            next.task().run();
+        for (Optional<Runnable> task = stepTowards(end); task.isPresent(); task = stepTowards(end)) {
+            task.get().run();
         }
-        now = end;
     }
 
-    public boolean hasTimers() {
+    private synchronized Optional<Runnable> stepTowards(long end) {
+        boolean isDue = !timers.isEmpty() && timers.element().at() <= end;
+        now = isDue ? timers.element().at() : end;
+        return isDue ? Optional.of(timers.remove().task()) : Optional.empty();
+    }
+
+    public synchronized boolean hasTimers() {
         return !timers.isEmpty();
+    }
+
+    public synchronized boolean hasTimerIn(Duration delay) {
+        return timers.stream().anyMatch(timer -> timer.at() == now + delay.toNanos());
     }
 }
