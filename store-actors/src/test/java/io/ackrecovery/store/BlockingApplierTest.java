@@ -1,5 +1,6 @@
 package io.ackrecovery.store;
 
+import static io.ackrecovery.store.OwnLog.MANUAL_TIME;
 import static io.ackrecovery.store.OwnLog.NAME;
 import static io.ackrecovery.store.OwnLog.TIMEOUT;
 import static io.ackrecovery.store.OwnLog.expect;
@@ -31,7 +32,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @SuppressWarnings("JdkObsolete") // Several threads use the StringBuffer.
 class BlockingApplierTest {
     private static final String LETTERS = "abcdefghijklmnopqrstuvwxyz";
-    private static final String IMPATIENT = "ack-recovery.store.apply-timeout = 1s";
 
     private final ExecutorService pool = Executors.newFixedThreadPool(4, task -> new Thread(task, "program"));
     private final StringBuffer applied = new StringBuffer();
@@ -60,9 +60,11 @@ class BlockingApplierTest {
 
     @Test
     void aBatchMayTakeLongerThanTheTimeoutWhileItsRecordsAdvance() {
-        try (OwnLog log = letters(IMPATIENT)) {
+        try (OwnLog log = letters(MANUAL_TIME)) {
             expect(Outcome.Complete.class, recover(log, pool, letter -> {
-                released.await(60, TimeUnit.MILLISECONDS);
+                if ("abcdefgh".contains(letter)) {
+                    OwnLog.passTime(log.service);
+                }
                 applied.append(letter);
             }));
         }
@@ -72,9 +74,10 @@ class BlockingApplierTest {
     @Test
     void aBatchThatWaitedTooLongForAThreadIsWithdrawn() {
         Queue<Runnable> queued = new ConcurrentLinkedQueue<>();
-        try (OwnLog log = letters(IMPATIENT)) {
+        try (OwnLog log = letters(MANUAL_TIME)) {
             CompletionStage<Outcome> outcome = recover(log, queued::add, applied::append);
-            await().atMost(TIMEOUT).until(() -> queued.size() >= 2);
+            await().atMost(TIMEOUT).until(() -> !queued.isEmpty());
+            OwnLog.passTimeUntil(log.service, () -> queued.size() >= 2);
 
             await().atMost(TIMEOUT).until(() -> {
                 while (!queued.isEmpty()) {
@@ -111,16 +114,16 @@ class BlockingApplierTest {
 
     @Test
     void aRecordThatHangsStopsTheRecoveryAndItsBatch() throws InterruptedException {
-        try (OwnLog log = letters(IMPATIENT)) {
-            expect(Outcome.Stopped.class, recover(log, pool, this::hangAtC));
+        try (OwnLog log = letters(MANUAL_TIME)) {
+            stopAtC(log);
             assertThat(appliedAfterRelease()).isEqualTo("abc");
         }
     }
 
     @Test
     void aRetryGoesOnAfterARecordThatHasHung() {
-        try (OwnLog log = letters(IMPATIENT)) {
-            Outcome.Stopped stopped = expect(Outcome.Stopped.class, recover(log, pool, this::hangAtC));
+        try (OwnLog log = letters(MANUAL_TIME)) {
+            Outcome.Stopped stopped = stopAtC(log);
             released.countDown();
             expect(Outcome.Complete.class, log.service.retry(stopped));
         }
@@ -166,6 +169,12 @@ class BlockingApplierTest {
         assertThat(hanging).succeedsWithin(TIMEOUT);
         assertThat(handler.apply(List.of("d"))).succeedsWithin(TIMEOUT);
         assertThat(applied).hasToString("cd");
+    }
+
+    private Outcome.Stopped stopAtC(OwnLog log) {
+        CompletionStage<Outcome> outcome = recover(log, pool, this::hangAtC);
+        await().atMost(TIMEOUT).until(() -> begun.getCount() == 0);
+        return OwnLog.expectLater(log.service, Outcome.Stopped.class, outcome);
     }
 
     private void hangAtC(String letter) throws InterruptedException {

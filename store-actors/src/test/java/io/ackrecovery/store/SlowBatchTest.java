@@ -3,6 +3,8 @@ package io.ackrecovery.store;
 import static io.ackrecovery.store.OwnLog.NAME;
 import static io.ackrecovery.store.OwnLog.TIMEOUT;
 import static io.ackrecovery.store.OwnLog.expect;
+import static io.ackrecovery.store.OwnLog.expectLater;
+import static io.ackrecovery.store.OwnLog.passTimeUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -52,14 +54,14 @@ class SlowBatchTest {
     @Test
     void aRestartWaitsForIt() {
         CompletionStage<Outcome> outcome = recover(with(Rule.restart()));
-        await().atMost(TIMEOUT)
-                .until(() -> failedAttempts.get() >= 2
-                        || outcome.toCompletableFuture().isDone());
+        passTimeUntil(
+                service,
+                () -> failedAttempts.get() >= 2 || outcome.toCompletableFuture().isDone());
         assertThat(batches).containsExactly("ab", "cd");
 
         slow.complete(null);
 
-        assertThat(expect(Complete.class, outcome).progress()).isEqualTo(new Progress(6, 6, 6));
+        assertThat(expectLater(service, Complete.class, outcome).progress()).isEqualTo(new Progress(6, 6, 6));
         assertThat(batches).containsExactly("ab", "cd", "ef");
     }
 
@@ -70,9 +72,9 @@ class SlowBatchTest {
     @ParameterizedTest
     @MethodSource("policiesThatStop")
     void aRetryGoesOnAfterItOnceItHasSucceeded(FailurePolicy policy) {
-        Stopped first = expect(Stopped.class, recover(policy));
-        Stopped second = expect(Stopped.class, service.retry(first));
-        assertThat(second.cause()).hasMessageContaining("did not apply entries of log wal within 300 ms");
+        Stopped first = stopWith(policy);
+        Stopped second = expectLater(service, Stopped.class, service.retry(first));
+        assertThat(second.cause()).hasMessageContaining("did not apply entries of log wal within 60 s");
         expect(Refused.class, service.skip(second));
 
         slow.complete(null);
@@ -83,7 +85,7 @@ class SlowBatchTest {
 
     @Test
     void aRetryGoesOnWhereItHasFailed() {
-        Stopped stopped = expect(Stopped.class, recover(STANDARD));
+        Stopped stopped = stopWith(STANDARD);
 
         slow.completeExceptionally(new PartlyApplied(1, new SQLException("timed out")));
 
@@ -93,7 +95,7 @@ class SlowBatchTest {
 
     @Test
     void aFailureWithoutAPositionIsFinal() {
-        Stopped first = expect(Stopped.class, recover(with(Rule.stop())));
+        Stopped first = stopWith(with(Rule.stop()));
 
         slow.completeExceptionally(new SQLException("timed out"));
 
@@ -106,11 +108,11 @@ class SlowBatchTest {
     @Test
     void theRowThatRepeatsBatchesRepeatsItAfterItHasFailed() {
         CompletionStage<Outcome> outcome = recover(with(Rule.restart()));
-        await().atMost(TIMEOUT).until(() -> failedAttempts.get() >= 1);
+        passTimeUntil(service, () -> failedAttempts.get() >= 1);
 
         slow.completeExceptionally(new SQLException("timed out"));
 
-        expect(Complete.class, outcome);
+        expectLater(service, Complete.class, outcome);
         assertThat(batches).containsExactly("ab", "cd", "cd", "ef");
     }
 
@@ -118,11 +120,17 @@ class SlowBatchTest {
         return STANDARD.with(ReplayTargetFailed.class, rule, "under test");
     }
 
+    private Stopped stopWith(FailurePolicy policy) {
+        CompletionStage<Outcome> outcome = recover(policy);
+        return expectLater(service, Stopped.class, outcome);
+    }
+
+    /** Returns when the handler has the slow batch. */
     private CompletionStage<Outcome> recover(FailurePolicy policy) {
         InMemoryLogs logs = new InMemoryLogs();
         "abcdef".chars().forEach(letter -> logs.append(NAME, new byte[] {(byte) letter}));
         service = RecoveryService.of(
-                        ConfigFactory.parseString("ack-recovery.store { apply-timeout = 300ms, max-batch-entries = 2 }")
+                        ConfigFactory.parseString("ack-recovery.store.max-batch-entries = 2, " + OwnLog.MANUAL_TIME)
                                 .withFallback(ConfigFactory.load()),
                         logs)
                 .policy(policy)
@@ -134,17 +142,20 @@ class SlowBatchTest {
                     }
                 })
                 .start();
-        return service.recoverStoppingAtLoss(NAME, LogRecovery.of(NAME, new RecordHandler<String>() {
-            @Override
-            public Decoder<String> decoder() {
-                return OwnLog::decode;
-            }
+        CompletionStage<Outcome> outcome =
+                service.recoverStoppingAtLoss(NAME, LogRecovery.of(NAME, new RecordHandler<String>() {
+                    @Override
+                    public Decoder<String> decoder() {
+                        return OwnLog::decode;
+                    }
 
-            @Override
-            public CompletionStage<Void> apply(List<String> records) {
-                batches.add(String.join("", records));
-                return batches.size() == 2 ? slow : CompletableFuture.completedFuture(null);
-            }
-        }));
+                    @Override
+                    public CompletionStage<Void> apply(List<String> records) {
+                        batches.add(String.join("", records));
+                        return batches.size() == 2 ? slow : CompletableFuture.completedFuture(null);
+                    }
+                }));
+        await().atMost(TIMEOUT).until(() -> batches.size() == 2);
+        return outcome;
     }
 }

@@ -102,7 +102,8 @@ class DiscoveryTest {
         CompletableFuture<Optional<ClusterRecord>> unanswered = new CompletableFuture<>();
         record = unanswered;
         start();
-        joins.expectNoMessage(Duration.ofSeconds(2));
+        awaitReads(3);
+        joins.expectNoMessage(Duration.ofSeconds(1));
         assertThat(reads).hasValue(3);
 
         record = CompletableFuture.completedFuture(Optional.of(new ClusterRecord("t", 0)));
@@ -115,8 +116,8 @@ class DiscoveryTest {
     void retriesAfterAFailure() {
         record = CompletableFuture.failedFuture(new IllegalStateException("connection lost"));
         start();
-        joins.expectNoMessage(Duration.ofSeconds(1));
-        assertThat(reads.get()).isGreaterThan(3);
+        awaitReads(4);
+        joins.expectNoMessage(Duration.ZERO);
 
         record = CompletableFuture.completedFuture(Optional.of(new ClusterRecord("t", 0)));
 
@@ -129,6 +130,10 @@ class DiscoveryTest {
                 .isThrownBy(() -> new DiscoverySettings(
                         Duration.ofSeconds(2), Duration.ofSeconds(5), Duration.ofSeconds(5), Duration.ofSeconds(9)))
                 .withMessageContaining("ack-recovery.broker.discovery.found-after must be from 10s");
+    }
+
+    private void awaitReads(int count) {
+        joins.awaitAssert(Duration.ofSeconds(10), () -> assertThat(reads).hasValueGreaterThanOrEqualTo(count));
     }
 
     private void start() {

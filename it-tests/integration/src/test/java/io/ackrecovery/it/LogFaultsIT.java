@@ -1,9 +1,11 @@
 package io.ackrecovery.it;
 
+import static io.ackrecovery.it.support.TestSupervisor.MANUAL_TIME;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.it.support.Bookies;
 import io.ackrecovery.it.support.Expect;
+import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RecordingTarget;
 import io.ackrecovery.it.support.TappedLogs;
 import io.ackrecovery.it.support.TestSupervisor;
@@ -12,6 +14,7 @@ import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.memory.Call;
 import io.ackrecovery.log.memory.Fault;
 import io.ackrecovery.supervisor.status.Outcome;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -39,8 +42,6 @@ class LogFaultsIT {
         bookies.close();
     }
 
-    private static final String SHORT_TIMEOUTS = "ack-recovery.store { open-timeout = 700ms, read-timeout = 700ms }";
-
     static Stream<Arguments> faults() {
         return Stream.of(Call.OPEN, Call.READ, Call.CONFIRM)
                 .flatMap(call -> Stream.of(
@@ -56,8 +57,13 @@ class LogFaultsIT {
         TappedLogs logs = bookies.broker().on(written.log(), call, 1, fault);
         RecordingTarget target = new RecordingTarget();
         try (TestSupervisor supervisor =
-                new TestSupervisor(logs, SMALL_BATCHES, SHORT_TIMEOUTS, "ack-recovery.store.open-abandon-after = 1")) {
-            Expect.outcome(supervisor.recover(written.log(), target), Outcome.Complete.class);
+                new TestSupervisor(logs, SMALL_BATCHES, MANUAL_TIME, "ack-recovery.store.open-abandon-after = 1")) {
+            CompletableFuture<Outcome> recovery = supervisor.recover(written.log(), target);
+            Pause.until(() -> !logs.calls(written.log(), call).isEmpty());
+            supervisor.passTimeUntil(
+                    () -> supervisor.observed().began(written.log()).size() > 1);
+
+            Expect.outcome(recovery, Outcome.Complete.class);
 
             Expect.allApplied(target, written);
             assertThat(supervisor.observed().failed(written.log()))
@@ -99,8 +105,11 @@ class LogFaultsIT {
         WrittenEntries written = bookies.write(50, 51);
         TappedLogs logs = bookies.broker().on(written.log(), Call.OPEN, 1, Fault.stall());
         try (TestSupervisor supervisor =
-                new TestSupervisor(logs, SHORT_TIMEOUTS, "ack-recovery.store.open-abandon-after = 3")) {
-            Expect.outcome(supervisor.recover(written.log(), new RecordingTarget()), Outcome.Complete.class);
+                new TestSupervisor(logs, MANUAL_TIME, "ack-recovery.store.open-abandon-after = 3")) {
+            CompletableFuture<Outcome> recovery = supervisor.recover(written.log(), new RecordingTarget());
+            supervisor.passTimeUntil(() -> logs.calls(written.log(), Call.OPEN).size() > 1);
+
+            Expect.outcome(recovery, Outcome.Complete.class);
 
             assertThat(supervisor.observed().failed(written.log())).hasSize(3);
             assertThat(logs.calls(written.log(), Call.OPEN)).hasSize(2);

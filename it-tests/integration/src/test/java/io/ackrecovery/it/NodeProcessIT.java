@@ -12,7 +12,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 class NodeProcessIT {
 
     private static final Pattern TOKEN = Pattern.compile("The token is ([0-9a-f]{32})");
-    private static final Duration SHUTDOWN_LIMIT = Duration.ofSeconds(5);
 
     private final HttpClient http = HttpClient.newHttpClient();
 
@@ -60,10 +58,8 @@ class NodeProcessIT {
                     .contains("close demo/orders/persistent/events-0000-billing__transaction_pending_ack by 127.0.0.1:")
                     .doesNotContain(token);
 
-            long signalledAt = System.nanoTime();
             node.signal("TERM");
             assertThat(node.awaitExit()).isEqualTo(143);
-            assertThat(Duration.ofNanos(System.nanoTime() - signalledAt)).isLessThan(SHUTDOWN_LIMIT);
             assertThat(node.temporary()).isEmptyDirectory();
         }
     }

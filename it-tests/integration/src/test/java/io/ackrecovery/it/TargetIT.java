@@ -60,8 +60,7 @@ class TargetIT {
         WrittenEntries written = bookies.write(200, 101);
         TappedLogs logs = bookies.broker();
         RecordingTarget target = new RecordingTarget().replaceApply(3, apply);
-        try (TestSupervisor supervisor =
-                new TestSupervisor(logs, SMALL_BATCHES, "ack-recovery.store.apply-timeout = 1s")) {
+        try (TestSupervisor supervisor = new TestSupervisor(logs, SMALL_BATCHES)) {
             Outcome.Stopped stopped = Expect.outcome(supervisor.recover(written.log(), target), Outcome.Stopped.class);
 
             assertThat(stopped.cause()).isInstanceOf(ReplayTargetFailed.class);
@@ -79,8 +78,12 @@ class TargetIT {
         CompletableFuture<Void> released = new CompletableFuture<>();
         RecordingTarget target = new RecordingTarget().holdUntil(3, released);
         try (TestSupervisor supervisor =
-                new TestSupervisor(bookies.broker(), SMALL_BATCHES, "ack-recovery.store.apply-timeout = 1s")) {
-            Outcome.Stopped stopped = Expect.outcome(supervisor.recover(written.log(), target), Outcome.Stopped.class);
+                new TestSupervisor(bookies.broker(), SMALL_BATCHES, TestSupervisor.MANUAL_TIME)) {
+            CompletableFuture<Outcome> recovery = supervisor.recover(written.log(), target);
+            target.held().get(Pause.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            supervisor.passTimeUntil(recovery::isDone);
+
+            Outcome.Stopped stopped = Expect.outcome(recovery, Outcome.Stopped.class);
             assertThat(stopped.cause()).isInstanceOf(ReplayTargetFailed.class);
             assertThat(supervisor.skip(written.log())).isInstanceOf(RecoverySupervisor.Rejected.class);
 

@@ -31,6 +31,10 @@ public final class ScriptedRecoveries implements Recoveries {
     public final Queue<String> pages = new ConcurrentLinkedQueue<>();
     public volatile RuntimeException failure;
     public volatile boolean silent;
+
+    /** While {@code silent}, the answers wait for this. */
+    public final CompletableFuture<Void> speaks = new CompletableFuture<>();
+
     public int pageSize = 1000;
 
     /** If set, these act like a broker's recoveries, and a retry closes those that match. */
@@ -112,6 +116,6 @@ public final class ScriptedRecoveries implements Recoveries {
         if (failure != null) {
             return CompletableFuture.failedStage(failure);
         }
-        return silent ? new CompletableFuture<>() : CompletableFuture.completedStage(value);
+        return silent ? speaks.thenApply(none -> value) : CompletableFuture.completedStage(value);
     }
 }

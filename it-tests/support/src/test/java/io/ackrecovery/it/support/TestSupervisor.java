@@ -17,12 +17,22 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.testkit.ExplicitlyTriggeredScheduler;
 
 /** A supervisor in its own actor system, started as an embedder would. The id of a recovery is the name of its log. */
 public final class TestSupervisor implements AutoCloseable {
+
+    /** A setting with which no timer of the actors fires, except in {@link #passTimeUntil}. */
+    public static final String MANUAL_TIME =
+            "pekko.scheduler.implementation = " + ExplicitlyTriggeredScheduler.class.getName();
+
+    /** A third of the default timeout of an open or a read. */
+    private static final Duration STEP = Duration.ofSeconds(10);
 
     private static final Duration ANSWER = Duration.ofSeconds(30);
     private static final Duration OUTCOME = Duration.ofMinutes(5);
@@ -51,6 +61,17 @@ public final class TestSupervisor implements AutoCloseable {
                 .observe(observe ? observed : new RecoveryObserver() {})
                 .random(new SplittableRandom(1))
                 .start();
+    }
+
+    /** One step at most follows the condition, so a call that begins then cannot time out. */
+    public void passTimeUntil(BooleanSupplier condition) {
+        Pause.until(() -> {
+            boolean isMet = condition.getAsBoolean();
+            if (!isMet) {
+                ManualTime.get(service.system()).timePasses(STEP);
+            }
+            return isMet;
+        });
     }
 
     public RecordingObserver observed() {

@@ -25,7 +25,7 @@ class AdminServletTest {
 
     @BeforeEach
     void start() throws Exception {
-        served = TestServer.start("answer-timeout = 300ms", recoveries);
+        served = TestServer.start("", recoveries);
     }
 
     @AfterEach
@@ -140,7 +140,9 @@ class AdminServletTest {
     }
 
     @Test
-    void answersWithErrorWhenSupervisorTimesOut() throws IOException {
+    void answersWithErrorWhenSupervisorTimesOut() throws Exception {
+        served.close();
+        served = TestServer.start("answer-timeout = 300ms", recoveries);
         recoveries.silent = true;
         assertThat(served.get("/ready")).startsWith("HTTP/1.1 503 ").contains("ack-recovery.api.answer-timeout");
         assertThat(served.get("/health")).startsWith("HTTP/1.1 200 ");

@@ -84,12 +84,13 @@ class SlowClientsTest {
 
     @Test
     void doesNotEvictRequestThatAwaitsAnswer() throws Exception {
-        try (TestServer served = TestServer.start("max-requests = 1, answer-timeout = 1s", recoveries)) {
+        try (TestServer served = TestServer.start("max-requests = 1, answer-timeout = 1m", recoveries)) {
             recoveries.silent = true;
             RawClient waiting = open(served).send(READY);
             Awaitility.await().until(() -> !recoveries.pages.isEmpty());
             assertThat(served.get("/health")).startsWith("HTTP/1.1 503 ").contains("max-requests");
-            assertThat(waiting.readAll()).startsWith("HTTP/1.1 503 ").contains("answer-timeout");
+            recoveries.speaks.complete(null);
+            assertThat(waiting.readAll()).startsWith("HTTP/1.1 200 ");
         }
     }
 
