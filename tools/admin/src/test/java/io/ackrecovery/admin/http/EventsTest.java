@@ -174,8 +174,11 @@ class EventsTest {
         BufferedReader events = watch();
         next(events);
         for (int round = 0; round < 20; round++) {
-            for (int i = 0; i < 1000; i++) {
-                feed.attemptBegan("a".repeat(300) + i, 1);
+            // One event for each round. The other client would be too slow as well if it missed a second one.
+            synchronized (feed) {
+                for (int i = 0; i < 1000; i++) {
+                    feed.attemptBegan("a".repeat(300) + i, 1);
+                }
             }
             assertThat(next(events)).startsWith("changes ");
         }
