@@ -89,7 +89,7 @@ class TransactionBufferIT {
         for (TransactionBufferProvider provider : List.of(ours, new TopicTransactionBufferProvider(), ours)) {
             broker.broker().setTransactionBufferProvider(provider);
             broker.unload(topic);
-            assertThat(delivered(topic)).isEqualTo(committed);
+            assertThat(delivered(topic, committed.size())).isEqualTo(committed);
         }
     }
 
@@ -116,9 +116,9 @@ class TransactionBufferIT {
                 .toList();
     }
 
-    private static List<Integer> delivered(String topic) throws Exception {
+    private static List<Integer> delivered(String topic, int awaited) throws Exception {
         try (Consumer<Integer> consumer = broker.client().subscribe(topic)) {
-            return TransactionClient.delivered(consumer);
+            return TransactionClient.delivered(consumer, awaited);
         }
     }
 
@@ -142,7 +142,7 @@ class TransactionBufferIT {
         broker.unload(healthy);
         try (LogLines lines = new LogLines()) {
             broker.unload(topic);
-            assertThat(delivered(healthy)).hasSize(29);
+            assertThat(delivered(healthy, 29)).hasSize(29);
             broker.client().produce(topic, 81, 1);
             broker.client().produce(topic, broker.client().begin(), 90, 1);
             Pause.until(() -> !lines.at(Level.ERROR).isEmpty());
@@ -172,7 +172,7 @@ class TransactionBufferIT {
         List<Integer> committed = writeTransactions(topic);
         broker.tap().failReads(broker.ledgersOf(topic).get(2), 4);
         broker.unload(topic);
-        assertThat(delivered(topic)).isEqualTo(committed);
+        assertThat(delivered(topic, committed.size())).isEqualTo(committed);
     }
 
     /** Consumers read each ledger to its end, also past the entries that the topic has counted. */
@@ -218,10 +218,10 @@ class TransactionBufferIT {
         for (TransactionBufferProvider provider : List.of(ours, new TopicTransactionBufferProvider(), ours)) {
             broker.broker().setTransactionBufferProvider(provider);
             broker.unload(topic);
-            assertThat(delivered(topic)).containsExactly(0);
+            assertThat(delivered(topic, 1)).containsExactly(0);
         }
         TransactionClient.abort(open);
-        assertThat(delivered(topic)).containsExactly(0, 2);
+        assertThat(delivered(topic, 2)).containsExactly(0, 2);
     }
 
     /** A bookie stores the message, but its write fails. Without a producer, which would send it again. */
@@ -266,14 +266,14 @@ class TransactionBufferIT {
         forgetSnapshots(Duration.ofSeconds(5));
 
         try (LogLines lines = new LogLines()) {
-            assertThat(delivered(topic)).isEqualTo(committed);
+            assertThat(delivered(topic, committed.size())).isEqualTo(committed);
             Pause.until(() -> broker.loaded(topic).getTransactionBufferStats(false).lastSnapshotTimestamps > 0);
             broker.unload(topic);
-            assertThat(delivered(topic)).isEqualTo(committed);
+            assertThat(delivered(topic, committed.size())).isEqualTo(committed);
             assertThat(readsOfWholeTopic(lines, topic)).hasSize(1);
         }
         broker.broker().setTransactionBufferProvider(new TopicTransactionBufferProvider());
-        assertThat(delivered(theirs)).hasSizeGreaterThan(committed.size());
+        assertThat(delivered(theirs, committed.size() + 1)).hasSizeGreaterThan(committed.size());
     }
 
     /** Most topics are like this one, and they can be very large. */
@@ -284,10 +284,10 @@ class TransactionBufferIT {
         List<Integer> sent = writeWithoutTransactions(topic);
         AtomicInteger failures = failSnapshotReads(topic, 2);
         try (LogLines lines = new LogLines()) {
-            assertThat(delivered(topic)).isEqualTo(sent);
+            assertThat(delivered(topic, sent.size())).isEqualTo(sent);
             assertThat(failures).hasValue(-1);
             broker.unload(topic);
-            assertThat(delivered(topic)).isEqualTo(sent);
+            assertThat(delivered(topic, sent.size())).isEqualTo(sent);
             assertThat(readsOfWholeTopic(lines, topic)).isEmpty();
         }
 
@@ -295,7 +295,7 @@ class TransactionBufferIT {
         failures.set(2);
         broker.client().produce(topic, broker.client().begin(), 10, 1);
         broker.unload(topic);
-        assertThat(delivered(topic))
+        assertThat(delivered(topic, sent.size()))
                 .as("without the message of the open transaction")
                 .isEqualTo(sent);
     }
@@ -308,7 +308,7 @@ class TransactionBufferIT {
         List<Integer> sent = writeWithoutTransactions(topic);
         AtomicInteger failures = failSnapshotReads(topic, 3);
         try (LogLines lines = new LogLines()) {
-            assertThat(delivered(topic)).isEqualTo(sent);
+            assertThat(delivered(topic, sent.size())).isEqualTo(sent);
             assertThat(readsOfWholeTopic(lines, topic)).isEmpty();
         }
         assertThat(broker.loaded(topic).getManagedLedger().getProperties()).doesNotContainKey(HAD_TRANSACTIONS);
@@ -316,7 +316,7 @@ class TransactionBufferIT {
         broker.client().produce(topic, broker.client().begin(), 10, 1);
         broker.unload(topic);
         failures.set(3);
-        assertThat(delivered(topic))
+        assertThat(delivered(topic, sent.size()))
                 .as("without the message of the open transaction")
                 .isEqualTo(sent);
     }
@@ -390,7 +390,7 @@ class TransactionBufferIT {
         forgetSnapshots(Duration.ofSeconds(5));
 
         broker.unload(topic);
-        assertThat(delivered(topic)).isEqualTo(committed);
+        assertThat(delivered(topic, committed.size())).isEqualTo(committed);
 
         broker.broker().setTransactionBufferProvider(new TopicTransactionBufferProvider());
         forgetSnapshots(Duration.ofSeconds(5));
@@ -433,12 +433,12 @@ class TransactionBufferIT {
                         .endTxn(another, TxnAction.COMMIT_VALUE, committed.getLeastSigBits())
                         .get(15, TimeUnit.SECONDS);
             }
-            assertThat(delivered(theirs)).contains(50).doesNotContain(1, 2);
+            assertThat(delivered(theirs, 13)).contains(50).doesNotContain(1, 2);
             try (Consumer<Integer> consumer = broker.client().subscribe(topic)) {
                 assertThat(consumer.receive(5, TimeUnit.SECONDS)).isNull();
             }
             recovery(topic).end(committed.toString(), "commit");
-            assertThat(delivered(topic)).contains(1, 2, 50);
+            assertThat(delivered(topic, 15)).contains(1, 2, 50);
         } finally {
             broker.broker().getConfiguration().setAutoSkipNonRecoverableData(false);
         }

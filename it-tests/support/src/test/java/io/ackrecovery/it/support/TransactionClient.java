@@ -261,13 +261,20 @@ public final class TransactionClient implements AutoCloseable {
 
     /** Waits for the first message, and receives more until none arrives for a second. */
     public static List<Integer> delivered(Consumer<Integer> consumer) throws PulsarClientException {
+        return delivered(consumer, 1);
+    }
+
+    /** Waits for so many messages, and receives more until none arrives for a second. */
+    public static List<Integer> delivered(Consumer<Integer> consumer, int awaited) throws PulsarClientException {
         List<Integer> delivered = new ArrayList<>();
-        for (Message<Integer> next = consumer.receive((int) Pause.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-                next != null;
-                next = consumer.receive(1, TimeUnit.SECONDS)) {
+        while (true) {
+            int seconds = delivered.size() < awaited ? (int) Pause.TIMEOUT.toSeconds() : 1;
+            Message<Integer> next = consumer.receive(seconds, TimeUnit.SECONDS);
+            if (next == null) {
+                return delivered;
+            }
             delivered.add(next.getValue());
         }
-        return delivered;
     }
 
     /** Receives until no expected message is missing, or nothing has arrived for a minute, and then what is too much. */
