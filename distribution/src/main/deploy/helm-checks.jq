@@ -82,8 +82,24 @@ def at($path): reduce $path[] as $key (.; if type == "object" then .[$key] else 
 def mentions($path):
   type != "object" or $path == [] or ($path[0] as $key | has($key) and (.[$key] | mentions($path[1:])));
 
+# Takes a path in a StatefulSet. Gives the path of the entry that it is in, if a step can change that list.
+def entry_path:
+  if .[:3] != ["spec", "template", "spec"] then null
+  elif .[3] | IN("initContainers", "volumes") then .[:5]
+  elif .[3] == "containers" and (.[5] | IN("env", "volumeMounts")) then .[:7]
+  else null end;
+
+# Takes such paths, and gives the patch that deletes their entries.
+def deletion:
+  def entries($list; $key): map(select(.[-2] == $list) | {($key): .[-1], "$patch": "delete"}) | if . == [] then {} else {($list): .} end;
+  {spec: {template: {spec: (
+    entries("initContainers"; "name") + entries("volumes"; "name")
+    + (map(select(length == 7)) | if . == [] then {}
+      else {containers: [{name: .[0][4]} + entries("env"; "name") + entries("volumeMounts"; "mountPath")]} end))}}};
+
 # Takes the planned objects, and gives what the upgrade would change besides the plug-in. Controllers write at any time, so $earlier
 # and $later are the live objects around the dry run. Only the numbers of pods are shown, because any other value can be a secret.
+# An entry that kubectl has added is a "stray": only this step would touch it, so a plain upgrade is no cure.
 def side_effects($deployed; $predicted; $earlier; $later; $values):
   [.[]
     | . as $object
@@ -98,11 +114,15 @@ def side_effects($deployed; $predicted; $earlier; $later; $values):
           | select(($result | at($path)) == null or ($new | mentions($path)))
           | select(has_plugin($values)
               and ($path[-1] == restarted_at or ([$old, $live, $new | at($path)] | .[0] == .[1] and .[0] != .[2])) | not)
-          | if $path == ["spec", "replicas"] then
+          | ($path | entry_path) as $entry
+          | if has_plugin($values) and $entry and ($live | at($entry)) and ($old | at($entry)) == null then
+              {text: "\(title) has \($entry[-1]) in \($entry[-2])", name: .metadata.name, stray: $entry}
+            elif $path == ["spec", "replicas"] then
               {text: "\(title) would go from \($live.spec.replicas) to \($result.spec.replicas) pods"}
               + (place($values) | if . then {set: "\(.path + [.count] | join("."))=\($live.spec.replicas)"} else {} end)
             else {text: "\(title) would \(if $result | at($path) == null then "lose" else "get another" end) \($path | join("."))"} end)
-      end];
+      end]
+  | unique;
 
 # Takes a StatefulSet, and gives a pod as its controller would create it.
 def new_pod: {

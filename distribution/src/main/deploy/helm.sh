@@ -152,11 +152,24 @@ predict() {
       'Correct that, and repeat this step. See docs/kubernetes.md#if-the-script-refuses.'
 }
 
+refuse_strays() {
+  local name patch cures=()
+  check '$effects | group_by(.name)[] | "\(.[0].name) \(map(.stray) | deletion | tojson)"' >"$scratch/strays"
+  while read -r name patch; do
+    cures+=("$(quoted "${kubectl[@]}" --namespace "$namespace" patch statefulset "$name" --patch "$patch")")
+  done <"$scratch/strays"
+  refuse 'Helm would delete or replace entries that are not in the release' "$(check '"  " + $effects[].text')" \
+    'Add them to your values. Or delete them, which restarts those pods:' "${cures[@]}" \
+    'Then repeat this step. See docs/kubernetes.md#if-the-script-refuses.'
+}
+
 require_no_side_effects() {
   local setting cure=("${upgrade[@]}") effect='This gives the release those numbers of pods'
   live_objects | fact later
   check '$planned | side_effects($deployed; $predicted; $live; $later; $values)' | fact effects
   [ "$(check '$effects | length')" != 0 ] || return 0
+  [ "$(check 'all($effects[]; .stray)')" = false ] || refuse_strays
+  check '$effects | map(select(.stray | not))' | fact effects
   for setting in $(check '$effects[].set | values'); do
     cure+=(--set "$setting")
   done

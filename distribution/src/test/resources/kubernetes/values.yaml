@@ -12,8 +12,12 @@ affinity: {anti_affinity: false}
 victoria-metrics-k8s-stack: {enabled: false}
 components: {autorecovery: false}
 pulsar_metadata: {initTimeout: 900, waitZookeeperTimeout: 900, waitBookkeeperTimeout: 900}
+# Two runs fit on a node with two cores.
+initContainer:
+  resources: &little {requests: {cpu: 10m}}
 zookeeper:
   replicaCount: 1
+  resources: *little
   podMonitor: &off {enabled: false}
   statefulsetUpgrade: *off
   # A busy node must kill no pod.
@@ -22,6 +26,7 @@ zookeeper:
     PULSAR_GC: &fast-start -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+ExitOnOutOfMemoryError
 bookkeeper:
   replicaCount: 1
+  resources: *little
   podMonitor: *off
   metadata: {initTimeout: 900}
   probe: *probe
@@ -30,6 +35,7 @@ autorecovery:
   podMonitor: *off
 broker:
   replicaCount: 1
+  resources: *little
   # The policy under which a failing pod stalls a rollout.
   podManagementPolicy: OrderedReady
   podMonitor: *off
@@ -59,6 +65,7 @@ broker:
     - {name: OWN, value: first}
 proxy:
   replicaCount: 1
+  resources: *little
   podMonitor: *off
   probe: *probe
   waitZookeeperTimeout: 0

@@ -73,6 +73,22 @@ class HelmChecksIT {
                 .hasSize(effects);
     }
 
+    /** The chart renders an empty list as null, so Helm 3 deletes all entries together with our last one. */
+    @Test
+    void anEntryThatOnlyTheStepWouldDeleteGetsAPatchAsItsCure() throws Exception {
+        String spec = "{template: {spec: {volumes: %s, containers: [{name: c, env: %<s}]}}}";
+        JsonNode deployed = set("broker", spec.formatted("[{name: ack-recovery}]"));
+        JsonNode live = set("broker", spec.formatted("[{name: ack-recovery}, {name: own, value: secret}]"));
+        JsonNode planned = set("broker", spec.formatted("null"));
+
+        JsonNode effects = effects(deployed, planned, live, live, planned);
+
+        assertThat(effects.findValuesAsText("text"))
+                .containsExactlyInAnyOrder("StatefulSet/s has own in env", "StatefulSet/s has own in volumes");
+        assertThat(check("$effects | map(.stray) | deletion", Map.of("effects", effects)))
+                .isEqualTo(yaml("spec: " + spec.formatted("[{name: own, $patch: delete}]")));
+    }
+
     @Test
     void anAutoscalerThatActsDuringTheCheckIsNoSideEffect() throws Exception {
         JsonNode planned = set("broker", "{a: null}");
