@@ -18,6 +18,7 @@
     <opentelemetry.version>1.67.0</opentelemetry.version>
     <protobuf.version>4.36.2</protobuf.version>
     <jackson.version>2.21.9</jackson.version>
+    <log4j.version>2.26.1</log4j.version>
     <!-- With more than one process, Maven itself loads the tests, whose classes need a later Java. -->
     <forkCount>1</forkCount>
     <upgrade.from>4.2.4</upgrade.from>
@@ -68,13 +69,9 @@
       <scope>test</scope>
       <exclusions>
         <exclusion>
+          <!-- Where it is, Pulsar 5 and BookKeeper 4.18 log to it, past SLF4J. 5.0.0 tries to even if it finds only the API. -->
           <groupId>org.apache.logging.log4j</groupId>
-          <artifactId>log4j-slf4j2-impl</artifactId>
-        </exclusion>
-        <exclusion>
-          <!-- Where it is, Pulsar 5 and BookKeeper 4.18 log to it, past SLF4J. -->
-          <groupId>org.apache.logging.log4j</groupId>
-          <artifactId>log4j-core</artifactId>
+          <artifactId>*</artifactId>
         </exclusion>
         <exclusion>
           <!-- Required as a test jar too, which is not published. -->
@@ -128,8 +125,13 @@
               <artifactItems>
                 <artifactItem>
                   <groupId>org.apache.logging.log4j</groupId>
+                  <artifactId>log4j-api</artifactId>
+                  <version>${log4j.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.logging.log4j</groupId>
                   <artifactId>log4j-core</artifactId>
-                  <version>2.26.1</version>
+                  <version>${log4j.version}</version>
                 </artifactItem>
               </artifactItems>
             </configuration>

@@ -48,7 +48,7 @@ record ProxyProcess(JavaProcess process, int port) implements AutoCloseable {
         Files.write(
                 folder.resolve("proxy.conf"),
                 settings.entrySet().stream().map(Object::toString).toList());
-        List<String> main = List.of(MAIN, "--config", "proxy.conf");
+        List<String> main = List.of("-Dorg.apache.logging.log4j.level=INFO", MAIN, "--config", "proxy.conf");
         return new ProxyProcess(JavaProcess.foreign(folder, List.of(), classPath(), main), port);
     }
 
@@ -58,10 +58,13 @@ record ProxyProcess(JavaProcess process, int port) implements AutoCloseable {
             return JARS.resolve("*") + File.pathSeparator + Files.readString(JARS.resolve("class-path"));
         }
         // Our jars and folders have the tests' logging, which would hide the proxy's start.
-        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+        String pulsar = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .filter(part -> part.endsWith(".jar"))
                 .filter(jar -> !Path.of(jar).getFileName().toString().startsWith("ack-recovery-"))
                 .collect(Collectors.joining(File.pathSeparator));
+        return pulsar
+                + File.pathSeparator
+                + Path.of("target", "broker-libraries", "*").toAbsolutePath();
     }
 
     String awaitUrl() throws IOException {
