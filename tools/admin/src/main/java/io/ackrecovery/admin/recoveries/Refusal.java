@@ -11,7 +11,7 @@ public final class Refusal extends RuntimeException {
     }
 
     public Refusal(Answer answer) {
-        super(null, null, false, false);
+        super(answer.error().orElse(null), null, false, false);
         this.answer = answer;
     }
 
