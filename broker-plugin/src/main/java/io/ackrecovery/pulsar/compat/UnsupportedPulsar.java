@@ -14,7 +14,7 @@ public final class UnsupportedPulsar {
     static final String OLDEST = "4.0.8, 4.2.4 or 5.0.0";
 
     /** One entry for each row of the table in docs/install.md, in its order. */
-    static final List<String> TESTED = List.of("4.0.8", "4.2.4", "5.0.1", "5.0.2");
+    static final List<String> TESTED = List.of("4.0.8", "4.0.14", "4.2.4", "4.2.5", "5.0.0", "5.0.1", "5.0.2");
 
     private static final Pattern VERSION = Pattern.compile("(\\d+\\.\\d+)\\.(\\d+)");
 
