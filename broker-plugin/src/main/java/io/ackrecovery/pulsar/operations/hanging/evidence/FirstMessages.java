@@ -8,7 +8,6 @@ import io.ackrecovery.pulsar.operations.advice.AccountViews;
 import io.ackrecovery.pulsar.operations.hanging.access.LoadedBuffer;
 import io.ackrecovery.pulsar.operations.hanging.access.LoadedParticipant;
 import io.ackrecovery.pulsar.operations.hanging.access.PulsarCalls;
-import io.ackrecovery.pulsar.operations.hanging.access.Requests;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Comparator;
@@ -68,14 +67,14 @@ public final class FirstMessages {
             listed.clear();
             return CompletableFuture.completedFuture(report);
         }
-        Map<TxnID, List<LoadedParticipant>> holders = open.get();
-        Map<String, List<Place>> places = report.transactions().stream()
+        // Not parsed: a client can have sent an id that no command accepts.
+        Set<String> names = report.transactions().stream()
                 .map(HangingReport.Hanging::transaction)
-                .distinct()
-                .collect(Collectors.toMap(name -> name, name -> {
-                    TxnID id = Requests.transaction(name);
-                    return places(id, holders.getOrDefault(id, List.of()));
-                }));
+                .collect(Collectors.toSet());
+        Map<String, List<Place>> places = open.get().entrySet().stream()
+                .filter(each -> names.contains(each.getKey().toString()))
+                .collect(Collectors.toMap(
+                        each -> each.getKey().toString(), each -> places(each.getKey(), each.getValue())));
         List<Place> all = places.values().stream().flatMap(List::stream).toList();
         Set<Position> needed = all.stream().map(Place::position).collect(Collectors.toSet());
         listed.entrySet()
