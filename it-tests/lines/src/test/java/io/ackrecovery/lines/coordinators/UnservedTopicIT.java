@@ -232,7 +232,8 @@ class UnservedTopicIT {
             assertThat(answer).contains(unserved, "has left this Pulsar cluster");
             assertThat(stepsOfDiagnosis(broker)).contains("Namespace missing local cluster", "set-clusters");
             namespace.place(broker, HERE);
-            hanging.send(transaction, "commit", other);
+            // The topic waits for Pulsar's reader of snapshots, whose backoff has grown while its lookups were refused.
+            Pause.until(() -> !hanging.send(transaction, "commit", other).contains("repeat the command"));
             assertThat(hasEnded(broker, transaction)).isTrue();
             assertIsWhole(broker);
         }
