@@ -4,18 +4,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.ClusterBrokers;
 import io.ackrecovery.it.support.ClusterCertificates;
+import io.ackrecovery.it.support.ManySubscriptions;
 import io.ackrecovery.it.support.Metrics;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.TransactionClient;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.pulsar.broker.transaction.pendingack.PendingAckHandle;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.transaction.Transaction;
@@ -43,6 +53,74 @@ class ClusterSetUpIT {
     void prepare(@TempDir Path folder) throws Exception {
         certificates = new ClusterCertificates(folder);
         brokers = new ClusterBrokers();
+    }
+
+    @Test
+    void theLinesOfTheManualFormAClusterWithALimit() throws Exception {
+        certificates.createAuthority();
+        for (String node : List.of("node1", "node2")) {
+            Map<String, String> settings = linesOfTheManual();
+            settings.replace("ClusterBindAddress", IPV4);
+            settings.replace("ClusterPort", "0");
+            settings.replace("ClusterTlsKeyStore", certificates.signed(node).toString());
+            settings.replace("ClusterTlsTrustStore", certificates.trustStore().toString());
+            settings.replace("ClusterTlsPassword", ClusterCertificates.PASSWORD);
+            // The fixture's own value would turn on fixed limits.
+            settings.put("ClusterAttemptLimit", "");
+            brokers.start(settings);
+        }
+        awaitCluster(0, 1);
+        int limit = Integer.parseInt(linesOfTheManual().get("ClusterMaxAttempts"));
+        int fallback = Integer.parseInt(linesOfTheManual().get("ClusterFallbackPermits"));
+        // Without a limit, each idle node would have a lease of 24.
+        Pause.until(() -> sumOfNodes("/leased") == 2 * fallback);
+
+        List<Long> ledgers = new ArrayList<>();
+        List<CompletableFuture<PendingAckHandle>> loading = new ArrayList<>();
+        for (int broker = 0; broker < 2; broker++) {
+            ManySubscriptions many = new ManySubscriptions(
+                    brokers.broker(broker),
+                    ClusterBrokers.topic(broker, "many"),
+                    limit,
+                    BrokerCluster.ENTRIES_PER_LEDGER);
+            many.unload();
+            ledgers.addAll(many.ledgersOfLogs());
+            failReads(ledgers, Integer.MAX_VALUE);
+            loading.addAll(many.load().values());
+        }
+        // Leases follow the number of retries that wait at one moment, which need not reach the limit.
+        Pause.until(() -> sumOfNodes("/leased") > 2 * fallback);
+        assertThat(sumOfNodes("/summary/permits/retryLimit")).isBetween(2 * fallback, limit);
+
+        failReads(ledgers, 0);
+        assertThat(CompletableFuture.allOf(loading.toArray(CompletableFuture[]::new)))
+                .succeedsWithin(Pause.TIMEOUT);
+        assertServes(0);
+        awaitFindings(0, findings -> assertThat(findings).isEmpty());
+    }
+
+    /** By their names without the prefix {@code ackRecovery}. */
+    private static Map<String, String> linesOfTheManual() throws IOException {
+        return Files.readAllLines(Path.of("../../docs/cluster.md")).stream()
+                .filter(line -> line.startsWith("ackRecoveryCluster"))
+                .map(line -> line.substring("ackRecovery".length()).split("=", 2))
+                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1], (first, second) -> second, HashMap::new));
+    }
+
+    private int sumOfNodes(String field) {
+        int sum = 0;
+        for (JsonNode node : brokers.get(0, "/api/v1/cluster").get("nodes")) {
+            sum += node.at(field).asInt();
+        }
+        return sum;
+    }
+
+    private void failReads(List<Long> ledgers, int times) {
+        for (int broker = 0; broker < brokers.started(); broker++) {
+            for (long ledger : ledgers) {
+                brokers.broker(broker).tap().failReads(ledger, times);
+            }
+        }
     }
 
     @Test
