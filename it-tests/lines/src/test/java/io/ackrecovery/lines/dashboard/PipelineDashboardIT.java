@@ -103,6 +103,7 @@ class PipelineDashboardIT {
                 .map(Map.Entry::getKey)
                 .toList();
         page.await("#hanging", open.get(0), "Its key is 'order-");
+        page.eventually(() -> assertThat(browser.text("#health")).doesNotContain("coordinator has stopped"));
         screenshots(browser, "hanging");
         List<Commit> ended = new ArrayList<>();
         for (List<String> listed = listed(browser); !listed.isEmpty(); listed = listed(browser)) {
