@@ -103,14 +103,14 @@ class BrokerClusterIT {
         Pause.until(() -> storesThatFailed() == loading.size());
         int before = failedReads();
         Pause.until(() -> failedReads() - before >= 2 * loading.size());
-        Pause.until(() -> sumOfNodes("/leased") == CAP && sumOfNodes("/summary/permits/retryLimit") == CAP);
+        Pause.until(() -> fleet.sumOfNodes("/leased") == CAP && fleet.sumOfNodes("/summary/permits/retryLimit") == CAP);
 
         failReads(ledgers, 0);
         long back = System.nanoTime();
         int most = 0;
         CompletableFuture<Void> all = CompletableFuture.allOf(loading.toArray(CompletableFuture[]::new));
         while (!all.isDone()) {
-            most = Math.max(most, sumOfNodes("/summary/permits/retriesInUse"));
+            most = Math.max(most, fleet.sumOfNodes("/summary/permits/retriesInUse"));
         }
         all.get(Pause.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         assertThat(most).isLessThanOrEqualTo(CAP);
@@ -269,14 +269,6 @@ class BrokerClusterIT {
         return stores.findValues("lastCause").stream()
                 .filter(cause -> !cause.isNull())
                 .count();
-    }
-
-    private int sumOfNodes(String field) {
-        int sum = 0;
-        for (JsonNode member : fleet.get(0, "/api/v1/cluster").get("nodes")) {
-            sum += member.at(field).asInt();
-        }
-        return sum;
     }
 
     private void failReads(List<Long> ledgers, int times) {

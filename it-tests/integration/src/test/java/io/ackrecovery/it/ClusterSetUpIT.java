@@ -73,7 +73,7 @@ class ClusterSetUpIT {
         int limit = Integer.parseInt(linesOfTheManual().get("ClusterMaxAttempts"));
         int fallback = Integer.parseInt(linesOfTheManual().get("ClusterFallbackPermits"));
         // Without a limit, each idle node would have a lease of 24.
-        Pause.until(() -> sumOfNodes("/leased") == 2 * fallback);
+        Pause.until(() -> brokers.sumOfNodes("/leased") == 2 * fallback);
 
         List<Long> ledgers = new ArrayList<>();
         List<CompletableFuture<PendingAckHandle>> loading = new ArrayList<>();
@@ -89,8 +89,8 @@ class ClusterSetUpIT {
             loading.addAll(many.load().values());
         }
         // Leases follow the number of retries that wait at one moment, which need not reach the limit.
-        Pause.until(() -> sumOfNodes("/leased") > 2 * fallback);
-        assertThat(sumOfNodes("/summary/permits/retryLimit")).isBetween(2 * fallback, limit);
+        Pause.until(() -> brokers.sumOfNodes("/leased") > 2 * fallback);
+        assertThat(brokers.sumOfNodes("/summary/permits/retryLimit")).isBetween(2 * fallback, limit);
 
         failReads(ledgers, 0);
         assertThat(CompletableFuture.allOf(loading.toArray(CompletableFuture[]::new)))
@@ -105,14 +105,6 @@ class ClusterSetUpIT {
                 .filter(line -> line.startsWith("ackRecoveryCluster"))
                 .map(line -> line.substring("ackRecovery".length()).split("=", 2))
                 .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1], (first, second) -> second, HashMap::new));
-    }
-
-    private int sumOfNodes(String field) {
-        int sum = 0;
-        for (JsonNode node : brokers.get(0, "/api/v1/cluster").get("nodes")) {
-            sum += node.at(field).asInt();
-        }
-        return sum;
     }
 
     private void failReads(List<Long> ledgers, int times) {

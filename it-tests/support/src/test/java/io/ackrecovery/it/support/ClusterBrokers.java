@@ -107,6 +107,15 @@ public final class ClusterBrokers implements AutoCloseable {
         }
     }
 
+    /** Adds up one field of all nodes, as the first broker reports them. */
+    public int sumOfNodes(String field) {
+        int sum = 0;
+        for (JsonNode node : get(0, "/api/v1/cluster").get("nodes")) {
+            sum += node.at(field).asInt();
+        }
+        return sum;
+    }
+
     public HttpResponse<String> post(int broker, String path, String body) {
         return send(request(broker, path).POST(BodyPublishers.ofString(body)));
     }
