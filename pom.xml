@@ -6,7 +6,7 @@
 
   <groupId>io.ackrecovery</groupId>
   <artifactId>ack-recovery</artifactId>
-  <version>2.0.0</version>
+  <version>3.0.0</version>
   <packaging>pom</packaging>
 
   <name>Ack Recovery</name>
@@ -36,7 +36,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Makes every jar byte for byte the same from the same sources. -->
-    <project.build.outputTimestamp>2027-01-05T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-09T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
 
     <pekko.version>1.7.0</pekko.version>

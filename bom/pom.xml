@@ -7,7 +7,7 @@
   <!-- Without a parent, whose dependencyManagement would reach each application too. -->
   <groupId>io.ackrecovery</groupId>
   <artifactId>ack-recovery-bom</artifactId>
-  <version>2.0.0</version>
+  <version>3.0.0</version>
   <packaging>pom</packaging>
 
   <name>Ack Recovery: bom</name>

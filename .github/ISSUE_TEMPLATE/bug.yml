@@ -16,7 +16,7 @@ body:
     attributes:
       label: Versions
       description: Of Ack Recovery (`bin/ack-recovery --version`), Pulsar and the bookies.
-      placeholder: Ack Recovery 2.0.0, Pulsar 4.0.8, BookKeeper 4.17.2
+      placeholder: Ack Recovery 3.0.0, Pulsar 4.0.8, BookKeeper 4.17.2
     validations: {required: true}
   - type: textarea
     id: inspect

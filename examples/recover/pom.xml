@@ -25,7 +25,7 @@
       <dependency>
         <groupId>io.ackrecovery</groupId>
         <artifactId>ack-recovery-bom</artifactId>
-        <version>2.0.0</version>
+        <version>3.0.0</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.ackrecovery</groupId>
     <artifactId>ack-recovery-lines</artifactId>
-    <version>2.0.0</version>
+    <version>3.0.0</version>
   </parent>
 
   <artifactId>ack-recovery-pulsar-4.2</artifactId>
