@@ -1,6 +1,7 @@
 package io.ackrecovery.lines.hanging;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.it.support.BrokerCluster;
@@ -11,6 +12,7 @@ import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.Roles;
 import io.ackrecovery.it.support.TransactionClient;
 import io.ackrecovery.lines.fixtures.AuditedHanging;
+import io.ackrecovery.lines.fixtures.Release;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -263,7 +265,11 @@ class ScalableTransactionsIT {
             sendPlain(MIGRATED, 3);
             assertThat(receiveUpTo(consumer, 3)).containsExactly(3);
         }
-        assertOnlyTheOpenTransactionBlocksAStreamConsumer();
+        if (Release.streamsMigratedTopics()) {
+            assertOnlyTheOpenTransactionBlocksAStreamConsumer();
+        } else {
+            assertThatThrownBy(() -> streamPastFirstMessage(MIGRATED)).hasMessageContaining("does not exist");
+        }
     }
 
     /** The consumer of a topic that is migrated later, without a transaction, overtakes the blocked one. */
