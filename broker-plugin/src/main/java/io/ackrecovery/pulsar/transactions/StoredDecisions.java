@@ -4,10 +4,10 @@ import com.google.common.primitives.Longs;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.metadata.OwnNodes;
 import io.ackrecovery.store.internal.Decision;
+import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.store.record.TxnId;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -74,8 +74,8 @@ public record StoredDecisions(MetadataStore store, int max) {
     }
 
     /**
-     * The highest number of this coordinator that has a decision, or -1. Makes no request in a Pulsar cluster without
-     * decisions, because the store caches whether a path exists.
+     * The highest number of this coordinator that has a decision and that its counter can reach, or -1. Makes no request
+     * in a Pulsar cluster without decisions, because the store caches whether a path exists.
      */
     public CompletableFuture<Long> highestOf(long coordinator) {
         String prefix = coordinator + "-";
@@ -85,7 +85,7 @@ public record StoredDecisions(MetadataStore store, int max) {
                 .thenApply(names -> names.stream()
                         .filter(name -> name.startsWith(prefix))
                         .map(name -> Longs.tryParse(name.substring(prefix.length())))
-                        .filter(Objects::nonNull)
+                        .filter(number -> number != null && !TransactionCounter.isOutOfReach(number))
                         .reduce(-1L, Math::max));
     }
 
@@ -96,7 +96,9 @@ public record StoredDecisions(MetadataStore store, int max) {
     /** Returns the decision that was stored first. */
     public CompletableFuture<Decision> putIfAbsent(TxnID transaction, Decision decision) {
         return requireRoom()
-                .thenCompose(room ->
+                // Not every store creates the parent of a path.
+                .thenCompose(room -> store.put(ROOT, new byte[0], Optional.empty()))
+                .thenCompose(root ->
                         store.put(path(transaction), decision.name().getBytes(StandardCharsets.UTF_8), ONLY_IF_ABSENT))
                 .thenApply(stored -> decision)
                 .exceptionallyCompose(failure ->

@@ -14,6 +14,33 @@ import org.junit.jupiter.api.Test;
 @SuppressWarnings("try") // MetadataStore.close() declares Exception.
 class StoredDecisionsTest {
 
+    /** Like RocksDB and etcd, the store in memory creates no parent of a path. */
+    @Test
+    void theHighestNumberIsFoundInAStoreWithoutParents() throws Exception {
+        try (MetadataStore store = MetadataStoreFactory.create(
+                "memory:parents", MetadataStoreConfig.builder().build())) {
+            StoredDecisions decisions = new StoredDecisions(store, 4);
+            assertThat(decisions.highestOf(0).join()).isEqualTo(-1);
+
+            decisions.putIfAbsent(new TxnID(0, 900), Decision.ABORT).join();
+
+            assertThat(decisions.highestOf(0).join()).isEqualTo(900);
+        }
+    }
+
+    /** A counter cannot jump beyond such a number, and would then not pass the lower ones either. */
+    @Test
+    void aNumberThatNoCounterReachesIsNotTheHighest() throws Exception {
+        try (MetadataStore store = MetadataStoreFactory.create(
+                "memory:highest", MetadataStoreConfig.builder().build())) {
+            StoredDecisions decisions = new StoredDecisions(store, 4);
+            decisions.putIfAbsent(new TxnID(0, 900), Decision.ABORT).join();
+            decisions.putIfAbsent(new TxnID(0, Long.MAX_VALUE), Decision.ABORT).join();
+
+            assertThat(decisions.highestOf(0).join()).isEqualTo(900);
+        }
+    }
+
     @Test
     void keepsEachDecisionAndRefusesMoreThanItsLimit() throws Exception {
         try (MetadataStore store = MetadataStoreFactory.create(

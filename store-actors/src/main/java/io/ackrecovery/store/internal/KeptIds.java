@@ -21,7 +21,7 @@ public record KeptIds(LogPosition gapsEnd, ImmutableRangeSet<Long> numbers) {
 
     public static final KeptIds NONE = new KeptIds(new LogPosition(0, 0), ImmutableRangeSet.of());
 
-    private static final Pattern HEAD = Pattern.compile("1 (\\d{1,18}):(-?\\d{1,18})");
+    private static final Pattern HEAD = Pattern.compile("1 (\\d{1,19}):(-?\\d{1,19})");
     private static final Pattern RANGE = Pattern.compile("\\G (\\d{1,18})-(\\d{1,18})");
 
     /** The key in the local metadata store. */

@@ -19,8 +19,13 @@ public record TransactionCounter(long last) {
     /** Keeps the first jump below 2^53, which all JSON parsers read exactly. */
     private static final int JUMP_LENGTHS = 64;
 
-    /** The commands accept 18 digits. */
+    /** {@link KeptIds} store numbers of up to 18 digits. */
     private static final long LAST_JUMP = 9_998;
+
+    /** Whether the number lies at least 10^14 beyond the end of any jump, so that no counter has to pass it. */
+    public static boolean isOutOfReach(long number) {
+        return number >= (LAST_JUMP + 2) * JUMP;
+    }
 
     /**
      * Whether the coordinator has assigned this number. A number that a jump has passed counts as assigned once the

@@ -42,7 +42,7 @@ class KeptIdsTest {
             for (int step = random.nextInt(6); step > 0; step--) {
                 long number = random.nextLong(-1, 1L << random.nextInt(1, 58));
                 kept = random.nextBoolean()
-                        ? kept.withGap(new LogPosition(random.nextLong(1L << 40), random.nextLong(-1, 9)), number)
+                        ? kept.withGap(new LogPosition(random.nextLong(Long.MAX_VALUE), random.nextLong(-1, 9)), number)
                         : kept.withJump(
                                 new TransactionCounter(number),
                                 new TransactionCounter(number + random.nextLong(1L << 50)));

@@ -56,10 +56,19 @@ class TransactionCounterTest {
     }
 
     @Test
-    void noJumpLeavesTheNumbersThatCommandsAccept() {
+    void noJumpLeavesTheNumbersThatCanBeStored() {
         assertThat(new TransactionCounter(5).beyond(999_999_999_999_999_999L, 0))
                 .isEmpty();
         assertThat(new TransactionCounter(-1).beyond(Long.MAX_VALUE, 0)).isEmpty();
+    }
+
+    @Test
+    void onlyNumbersFarBeyondTheLastJumpAreOutOfReach() {
+        long highest = jump(FAR - 1, 9_997 * FAR - 1, 0).last();
+
+        assertThat(new TransactionCounter(FAR - 1).beyond(9_997 * FAR - 1, 1)).isEmpty();
+        assertThat(TransactionCounter.isOutOfReach(highest + FAR)).isFalse();
+        assertThat(TransactionCounter.isOutOfReach(highest + FAR + 1)).isTrue();
     }
 
     private static void assertAssignedWithoutASkip(TransactionCounter counter, long number) {

@@ -90,6 +90,8 @@ class AckRecoveryTest {
                         ZK,
                         "--entry",
                         "1"),
+                invalid("must be LEDGER:ENTRY", "inspect", "--from", "9223372036854775808:0"),
+                invalid("missing argument LOG", "inspect", "--from", Long.MAX_VALUE + ":0"),
                 invalid("--limit 0: must be from 1 to 1000000", "inspect", "--limit", "0"),
                 invalid("--file nowhere: must be a readable file", "inspect", "--file", "nowhere"),
                 invalid("--file: cannot be combined with LOG", "inspect", "a", "--file", "nowhere"),

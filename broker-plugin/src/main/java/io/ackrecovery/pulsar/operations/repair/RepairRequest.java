@@ -22,7 +22,7 @@ import org.apache.pulsar.common.naming.TopicName;
 record RepairRequest(SortedSet<String> bookies, String namespace, Map<String, Long> compacted, boolean isConfirmed) {
 
     /** The name of a topic can contain both separators. */
-    private static final Pattern CHOICE = Pattern.compile("\\G(.+?)=\\s*(\\d{1,18}|none)\\s*(,\\s*|$)");
+    private static final Pattern CHOICE = Pattern.compile("\\G(.+?)=\\s*(\\d{1,19}|none)\\s*(,\\s*|$)");
 
     private static final Pattern BOOKIE = Pattern.compile("\\w[-\\w.:]*");
     private static final Pattern NAMESPACE = Pattern.compile("([-=:\\w][-=:.\\w]*/[-=:\\w][-=:.\\w]*)?");
@@ -60,7 +60,7 @@ record RepairRequest(SortedSet<String> bookies, String namespace, Map<String, Lo
                             choice -> TopicName.get(choice.group(1).strip()).toString(),
                             choice ->
                                     choice.group(2).equals("none") ? Adoption.NONE : Long.parseLong(choice.group(2))));
-        } catch (IllegalArgumentException | IllegalStateException badOrRepeatedTopic) {
+        } catch (IllegalArgumentException | IllegalStateException badOrRepeatedChoice) {
             throw invalid;
         }
     }

@@ -136,6 +136,11 @@ class AdoptionTest {
                         8L));
     }
 
+    @Test
+    void aChoiceTakesAnyLedgerId() {
+        assertThat(RepairRequest.choices("orders=" + Long.MAX_VALUE)).containsValue(Long.MAX_VALUE);
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -146,6 +151,7 @@ class AdoptionTest {
                 "orders=7,other",
                 "t/n=7",
                 "a=1,a=2",
+                "a=9223372036854775808",
                 "a=99999999999999999999"
             })
     void refusesOtherChoices(String text) {

@@ -245,6 +245,29 @@ class UnassignedIdsIT {
                 .isGreaterThan(foreign.getLeastSigBits() + WORKERS);
     }
 
+    /** No counter reaches these ids, so none has to pass them. */
+    @Test
+    void anIdOutOfReachEndsWithoutAJump() throws Exception {
+        TransactionClient client = broker.client();
+        client.subscribe(OUT).close();
+        List<TxnID> ids = List.of(new TxnID(0, Long.MAX_VALUE), new TxnID(Long.MAX_VALUE, 0));
+        for (TxnID id : ids) {
+            Transaction transaction = client.begin();
+            ((TransactionImpl) transaction).registerProducedTopic(OUT).get();
+            long ahead = id.getLeastSigBits() - transaction.getTxnID().getLeastSigBits();
+            new HangingCases(broker).failOver(transaction, id.getMostSigBits(), ahead);
+            client.produce(OUT, transaction, UNCOMMITTED, 1);
+        }
+
+        for (String command : printedAborts(ids)) {
+            assertThat(shell().paste(command)).contains("is aborted");
+        }
+        restart(false);
+
+        assertThat(broker.client().begin().getTxnID().getLeastSigBits()).isEqualTo(ids.size());
+        assertThat(delivered(OUT)).isEmpty();
+    }
+
     private void assertOneResultEach(List<Integer> processed) throws Exception {
         assertThat(delivered(OUT)).as("results with seed %d", SEED).isEqualTo(processed);
         assertThat(Stream.concat(processed.stream(), delivered(IN).stream()))

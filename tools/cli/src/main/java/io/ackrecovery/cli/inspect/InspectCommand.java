@@ -147,11 +147,8 @@ public final class InspectCommand implements Callable<Integer> {
     }
 
     private static LogPosition position(String option, String text) {
-        if (!text.matches("\\d{1,18}:\\d{1,18}")) {
-            throw CommandFailed.usage(option + " '" + text + "': must be LEDGER:ENTRY");
-        }
-        String[] parts = text.split(":");
-        return new LogPosition(Long.parseLong(parts[0]), Long.parseLong(parts[1]));
+        return RawEntries.position(text)
+                .orElseThrow(() -> CommandFailed.usage(option + " '" + text + "': must be LEDGER:ENTRY"));
     }
 
     private void rejectOptionsWithFile() {

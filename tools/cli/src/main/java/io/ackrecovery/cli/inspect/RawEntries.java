@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 
+import com.google.common.primitives.Longs;
 import io.ackrecovery.cli.CommandFailed;
 import io.ackrecovery.cli.TextFile;
 import io.ackrecovery.log.LogEntry;
@@ -15,6 +16,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -34,16 +36,17 @@ final class RawEntries {
     /** Twenty ledgers of Pulsar's default size. */
     private static final int MAX_ENTRIES = 1_000_000;
 
-    private static final Pattern PLAIN = Pattern.compile("(\\d{1,18}):(\\d{1,18})(?:\\s++((?:[0-9a-fA-F]{2})++))?");
+    private static final Pattern POSITION = Pattern.compile("(\\d{1,19}):(\\d{1,19})");
+    private static final Pattern PLAIN = Pattern.compile("(\\d++:\\d++)(?:\\s++((?:[0-9a-fA-F]{2})++))?");
     private static final Pattern LIKE_PLAIN = Pattern.compile("\\d++:\\d++(\\s|$)");
     private static final Pattern SHELL_BYTES =
             Pattern.compile("[0-9A-Fa-f]{8} ((?:[0-9A-Fa-f]{2} ){1,16}) {0,48}.{0,17}");
 
     /** Up to BookKeeper 4.17, and since 4.18, whose log lines have the values in any order. */
-    private static final Pattern SHELL_LEDGER = Pattern.compile("\\b(?:Lid|ledgerId)=L?(\\d{1,18})\\b");
+    private static final Pattern SHELL_LEDGER = Pattern.compile("\\b(?:Lid|ledgerId)=L?(\\d{1,19})\\b");
 
-    private static final Pattern SHELL_ENTRY = Pattern.compile("\\b(?:Eid|entryId)=(\\d{1,18})\\b");
-    private static final Pattern SHELL_SIZE = Pattern.compile("\\b[Ee]ntrySize=(\\d{1,18})\\b");
+    private static final Pattern SHELL_ENTRY = Pattern.compile("\\b(?:Eid|entryId)=(\\d{1,19})\\b");
+    private static final Pattern SHELL_SIZE = Pattern.compile("\\b[Ee]ntrySize=(\\d{1,19})\\b");
 
     /**
      * @param size of the ledger up to and including this entry,
@@ -89,8 +92,8 @@ final class RawEntries {
                 throw unknown(number);
             }
             shellEntry = null;
-            addEntry(new LogPosition(Long.parseLong(plain.group(1)), Long.parseLong(plain.group(2))), number)
-                    .writeBytes(HexFormat.of().parseHex(Objects.requireNonNullElse(plain.group(3), "")));
+            addEntry(position(plain.group(1)).orElseThrow(() -> unknown(number)), number)
+                    .writeBytes(HexFormat.of().parseHex(Objects.requireNonNullElse(plain.group(2), "")));
         } else if (!addShellBytes(line) && !addShellEntry(line, number)) {
             if (hidesEntry(line)) {
                 throw invalid("line " + number + " has entries in another encoding than the file's beginning;"
@@ -143,7 +146,20 @@ final class RawEntries {
 
     private static long value(Pattern field, String line) {
         Matcher found = field.matcher(line);
-        return found.find() ? Long.parseLong(found.group(1)) : -1;
+        return found.find() ? number(found.group(1)) : -1;
+    }
+
+    /** Empty unless the text is LEDGER:ENTRY. */
+    static Optional<LogPosition> position(String text) {
+        Matcher ids = POSITION.matcher(text);
+        return ids.matches() && number(ids.group(1)) >= 0 && number(ids.group(2)) >= 0
+                ? Optional.of(new LogPosition(number(ids.group(1)), number(ids.group(2))))
+                : Optional.empty();
+    }
+
+    /** -1 if it is too large. */
+    private static long number(String digits) {
+        return Objects.requireNonNullElse(Longs.tryParse(digits), -1L);
     }
 
     private ByteArrayOutputStream addEntry(LogPosition position, int number) {

@@ -45,6 +45,20 @@ class RawEntriesTest {
     }
 
     @Test
+    void readsAnyLedgerId() throws Exception {
+        for (String text : List.of(
+                Long.MAX_VALUE + ":0 00", "Lid=" + Long.MAX_VALUE + ", Eid=0, EntrySize=1\n" + dumped(new byte[1]))) {
+            assertThat(read(text)).extracting(LogEntry::position).containsExactly(new LogPosition(Long.MAX_VALUE, 0));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"9223372036854775808:0 00", "0:9223372036854775808", "Lid=9223372036854775808, Eid=0"})
+    void refusesANumberThatNoIdHas(String line) {
+        assertThatThrownBy(() -> read(line)).isInstanceOf(CommandFailed.class).hasMessageContaining("line 1");
+    }
+
+    @Test
     void readsOutputOfTheBookKeeperShell() throws Exception {
         byte[] first = "a payload of more than sixteen bytes".getBytes(UTF_8);
         byte[] second = {0, 1, (byte) 0xfe};

@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.operations.hanging.access;
 
+import com.google.common.primitives.Longs;
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.admin.hanging.SearchProgress;
 import io.ackrecovery.admin.hanging.TransactionRequest;
@@ -17,16 +18,19 @@ import org.apache.pulsar.common.naming.TopicName;
 /** Checks and normalises what the admin API has received. Throws a {@link Refusal} for bad input. */
 public final class Requests {
 
-    private static final Pattern ID = Pattern.compile("\\((\\d{1,9}),(\\d{1,18})\\)");
+    /** A broker takes any two numbers from a client. */
+    private static final Pattern ID = Pattern.compile("\\((-?\\d{1,19}),(-?\\d{1,19})\\)");
 
     private Requests() {}
 
     public static TxnID transaction(String text) {
         Matcher id = ID.matcher(text);
-        if (!id.matches()) {
+        Long coordinator = id.matches() ? Longs.tryParse(id.group(1)) : null;
+        Long number = coordinator == null ? null : Longs.tryParse(id.group(2));
+        if (coordinator == null || number == null) {
             throw new Refusal(400, "a transaction id has the form (0,12)");
         }
-        return new TxnID(Long.parseLong(id.group(1)), Long.parseLong(id.group(2)));
+        return new TxnID(coordinator, number);
     }
 
     public static List<String> topics(List<String> names) {

@@ -35,7 +35,7 @@ record UnassignedId(Coordinators coordinators, TxnID id) {
      */
     CompletableFuture<Void> retire(long now) {
         return coordinators.exists(id.getMostSigBits()).thenCompose(exists -> {
-            if (!exists) {
+            if (!exists || TransactionCounter.isOutOfReach(number())) {
                 return CompletableFuture.completedFuture(null);
             }
             return service().getStores().get(coordinator()) instanceof MLTransactionMetadataStore store

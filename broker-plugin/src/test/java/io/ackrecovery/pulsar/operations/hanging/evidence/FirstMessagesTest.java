@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class FirstMessagesTest {
 
-    /** A broker takes any two numbers from a client, also those that no coordinator assigns and no command accepts. */
+    /** A broker takes any two numbers from a client, also those that no coordinator assigns. */
     @ParameterizedTest
     @CsvSource({"0, 12", "0, 9223372036854775807", "9223372036854775807, 0", "-1, -1"})
     void aReportKeepsATransactionWhateverItsId(long coordinator, long number) {
