@@ -18,6 +18,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.commons.lang3.tuple.Pair;
@@ -47,6 +48,9 @@ public record GuardedSubscription(
 
     private static final boolean CAN_READ_INDIVIDUAL_ACKS =
             Compatibility.ofBroker().supports(Feature.CHECKPOINTS);
+
+    private static final boolean COMMITS_WAIT_FOR_CURSOR = Stream.of(PersistentSubscription.class.getMethods())
+            .anyMatch(method -> method.getName().equals("acknowledgeMessageAsync"));
 
     /** What {@link LateAck} remembers for each handle. */
     private static final Map<PendingAckHandleImpl, RecentAborts> ABORTS =
@@ -140,6 +144,11 @@ public record GuardedSubscription(
         return Cursors.markDeleteOf(cursor, cumulative).compareTo(cursor.getMarkDeletedPosition()) < 0;
     }
 
+    /** Before Pulsar 5.0, a commit succeeds although the cursor refuses its acknowledgement. */
+    boolean failsCommitBehindCursor() {
+        return COMMITS_WAIT_FOR_CURSOR;
+    }
+
     /** Whether the handle has individual acknowledgements of a transaction. True if they cannot be read. */
     boolean mayHold(TxnID txn) {
         synchronized (handle) {
@@ -173,13 +182,22 @@ public record GuardedSubscription(
     /** Releases the individual acknowledgements of a transaction as a replay does: no write and no redelivery. */
     void forget(TxnID txn) {
         synchronized (handle) {
-            new MLPendingAckReplyCallBack(handle)
-                    .handleMetadataEntry(new PendingAckMetadataEntry()
-                            .setTxnidMostBits(txn.getMostSigBits())
-                            .setTxnidLeastBits(txn.getLeastSigBits())
-                            .setAckType(AckType.Individual)
-                            .setPendingAckOp(PendingAckOp.ABORT));
+            replayAbort(txn, AckType.Individual);
         }
+    }
+
+    /** Like {@link #forget}, for the {@link #holder}. It takes no lock, like the handle's own end of a holder. */
+    void forgetCumulativeAck(TxnID holder) {
+        replayAbort(holder, AckType.Cumulative);
+    }
+
+    private void replayAbort(TxnID txn, AckType type) {
+        new MLPendingAckReplyCallBack(handle)
+                .handleMetadataEntry(new PendingAckMetadataEntry()
+                        .setTxnidMostBits(txn.getMostSigBits())
+                        .setTxnidLeastBits(txn.getLeastSigBits())
+                        .setAckType(type)
+                        .setPendingAckOp(PendingAckOp.ABORT));
     }
 
     /** Releases what a transaction holds, after the handle's current task. */

@@ -14,10 +14,8 @@ import io.ackrecovery.it.support.SharedCluster;
 import io.ackrecovery.it.support.SubscriptionRequests;
 import io.ackrecovery.it.support.TransactionClient;
 import io.ackrecovery.lines.fixtures.CompactedKeys;
-import io.ackrecovery.lines.fixtures.Release;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.Position;
@@ -104,15 +102,14 @@ class SeekRepairIT {
                     TransactionClient.receive(consumer, 1).get(0).getMessageId(), transaction));
             CompactedKeys.seekToEarliest(consumer);
 
-            CompletableFuture<Void> commit = transaction.commit();
-            Pause.until(commit::isDone);
+            // A stock 5.0 fails this commit, and also each repetition.
+            await(transaction.commit());
 
             assertThat(broker.client().deliveredBeforeNext(consumer)).hasSize(COMPACTED + RECENT);
-            // A stock 5.0 fails this commit too, and also each repetition.
-            assertThat(commit.isCompletedExceptionally()).isEqualTo(Release.failsACommitThatTheCursorRefuses());
-            if (commit.isCompletedExceptionally()) {
-                broker.client().end(transaction.getTxnID(), true);
-            }
+            Transaction next = broker.client().begin();
+            Position last = broker.loaded(topic).getManagedLedger().getLastConfirmedEntry();
+            await(broker.subscription(topic).transactionCumulativeAcknowledge(next.getTxnID(), List.of(last)));
+            await(next.abort());
         }
     }
 
