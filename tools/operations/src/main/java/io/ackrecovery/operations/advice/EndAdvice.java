@@ -29,7 +29,8 @@ public record EndAdvice(Ruling ruling, TransactionFacts facts, Optional<String> 
     private static final Set<Caution> ABOUT_ORIGIN =
             EnumSet.of(Caution.ASK_OTHER_CLUSTER, Caution.SEARCH_IF_LOG_WAS_CUT, Caution.LOG_MAY_BE_LOST);
 
-    private static final String JUMPS = "The coordinator's counter jumps far beyond this id, unless it already has.";
+    /** The facts do not show whether the counter has passed the id, or whether the id is out of its reach. */
+    private static final String JUMPS = "The coordinator's counter jumps far beyond this id, if it could reach it.";
 
     public static EndAdvice of(Ruling ruling) {
         return new EndAdvice(ruling, ruling.facts(), ruling.reasonToRelease(), ruling.cleanUp());
