@@ -56,6 +56,7 @@ class DeletedClusterIT {
     private static final String KEPT = "/ack-recovery/kept-open/0";
     private static final String USED = "/ack-recovery/used-ledgers/0";
     private static final String FORGOTTEN = "/ack-recovery/forgotten/0-1";
+    private static final TxnID FORGOTTEN_ID = new TxnID(0, 1);
     private static final int OLD_MESSAGES = 400;
 
     @TempDir
@@ -201,8 +202,14 @@ class DeletedClusterIT {
         deleteAndInitialize(false);
         try (RunningBroker broker = run(BrokerCluster.OURS)) {
             acknowledgeOne(broker);
-            assertThatAMoveChangesNothing(Coordinators.of(broker.broker()));
+            Coordinators coordinators = Coordinators.of(broker.broker());
+            assertThatNumbersAndTimeoutsSurviveAMove(coordinators);
+
+            // A stock broker that drops a repaired ledger leaves the same data, so the number stays in doubt.
+            assertThat(coordinators.status(FORGOTTEN_ID)).isEqualTo(TxnStatus.OPEN);
+            assertThat(coordinators.begin(0).getLeastSigBits()).isGreaterThan(1L << 33);
         }
+        assertThat(text(FORGOTTEN)).isPresent();
         assertThat(losses()).isEqualTo(before);
         assertThat(text(decision())).contains("COMMIT");
         assertThat(text(KEPT).orElseThrow()).contains(" 0-");
@@ -231,6 +238,11 @@ class DeletedClusterIT {
     }
 
     private static void assertThatAMoveChangesNothing(Coordinators coordinators) throws Exception {
+        assertThatNumbersAndTimeoutsSurviveAMove(coordinators);
+        assertThatThrownBy(() -> coordinators.status(FORGOTTEN_ID)).isInstanceOf(TransactionNotFoundException.class);
+    }
+
+    private static void assertThatNumbersAndTimeoutsSurviveAMove(Coordinators coordinators) throws Exception {
         TxnID before = coordinators.begin(0, 3_000);
         reload(coordinators);
         TxnID after = coordinators.begin(0);
@@ -239,7 +251,6 @@ class DeletedClusterIT {
         assertThat(after.getLeastSigBits()).isEqualTo(before.getLeastSigBits() + 1);
         await().atMost(Pause.TIMEOUT)
                 .untilAsserted(() -> assertThat(coordinators.unfinished(0)).isEmpty());
-        assertThatThrownBy(() -> coordinators.status(new TxnID(0, 1))).isInstanceOf(TransactionNotFoundException.class);
     }
 
     /** Returns the number of messages with which the topic has passed the ledger ids of the old cluster. */
