@@ -9,6 +9,7 @@ import io.ackrecovery.it.support.RecoveryResource;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.TransactionClient;
 import io.ackrecovery.lines.fixtures.DiagnosisResource;
+import io.ackrecovery.lines.fixtures.Release;
 import io.ackrecovery.lines.fixtures.SnapshotNamespace;
 import java.time.Duration;
 import java.util.List;
@@ -119,7 +120,8 @@ class SnapshotGapsIT {
             switch (trim) {
                 case THEN_SEEK_TO_EARLIEST -> {
                     topics().resetCursor(topic, SUBSCRIPTION, MessageId.earliest);
-                    assertThat(cursor(topic).getPersistentMarkDeletedPosition())
+                    // A seek has stored it, though some releases then report no persistent position.
+                    assertThat(cursor(topic).getMarkDeletedPosition())
                             .as("the same position as that of a subscription that has read nothing")
                             .isEqualTo(PositionFactory.create(ledger, -1));
                 }
@@ -153,7 +155,13 @@ class SnapshotGapsIT {
             @Override
             public void resetFailed(ManagedLedgerException failure, Object context) {}
         });
-        Pause.until(() -> compactor.getMarkDeletedPosition().equals(PositionFactory.create(ledger, 1)));
+        Pause.until(() -> compactor.getReadPosition().equals(PositionFactory.create(ledger, 2)));
+        if (Release.keepsACompactorsMarkAtASeek()) {
+            assertThat(compactor.getMarkDeletedPosition())
+                    .isGreaterThanOrEqualTo(PositionFactory.create(ledger, LAST_ENTRY));
+        } else {
+            Pause.until(() -> compactor.getMarkDeletedPosition().equals(PositionFactory.create(ledger, 1)));
+        }
         broker.unload(topic);
 
         assertThat(load(topic).get("gaps")).isEmpty();
