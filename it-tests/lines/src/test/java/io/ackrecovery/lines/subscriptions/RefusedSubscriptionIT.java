@@ -401,6 +401,10 @@ class RefusedSubscriptionIT {
         }
 
         commitInRefused(held);
+
+        // Pulsar's store has closed the owner's log, so the plug-in would reload this topic during a later test.
+        // If that has swapped in Pulsar's store, it spins at the lost ledger.
+        broker.unload(owner.topic());
     }
 
     @Test
