@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.DirectSubscription;
 import io.ackrecovery.it.support.Interception;
+import io.ackrecovery.it.support.LogLines;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.TopicWriter;
@@ -21,7 +22,9 @@ import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.broker.transaction.buffer.impl.TopicTransactionBuffer;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.TxnAction;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,6 +40,9 @@ class LeftoversIT {
     private static RunningBroker broker;
     private static ZooKeeperRequests zooKeeper;
     private static long coordinators = 100;
+
+    @AutoClose
+    private final LogLines lines = new LogLines();
 
     enum Holder {
         TOPIC,
@@ -87,6 +93,7 @@ class LeftoversIT {
         Open open = new Open(holder, 6);
         open.storeKeptIds("1 1:0 2-2");
         open.commitLast();
+        awaitKept(open.id(2));
         open.awaitLeft(4);
 
         open.storeKeptIds("1 1:0 2-2 4-4");
@@ -104,6 +111,7 @@ class LeftoversIT {
         open.storeKeptIds("1 1:0 3-3");
         open.storeDecision(1, "COMMIT");
         open.commitLast();
+        awaitKept(open.id(3));
         open.awaitLeft(3);
 
         open.storeDecision(4, "COMMIT");
@@ -126,6 +134,12 @@ class LeftoversIT {
 
         open.awaitLeft(0);
         assertThat(open.committed()).containsExactly(0);
+    }
+
+    /** Until then, a read of the clean-up can be under way, which would miss what the test stores next. */
+    private void awaitKept(TxnID transaction) {
+        Pause.until(() -> lines.all().stream()
+                .anyMatch(line -> line.startsWith("Keeping a transaction open") && line.contains("=" + transaction)));
     }
 
     /** The leftovers of a new coordinator, numbered from 0, and a last transaction. Each has one message. */
@@ -174,10 +188,13 @@ class LeftoversIT {
         }
 
         void awaitLeft(long count) {
-            Pause.until(() -> count
-                    == (holder == Holder.TOPIC
-                            ? buffer.getOngoingTxnCount()
-                            : subscription.subscription().getTransactionPendingAckStats(false).ongoingTxnSize));
+            Awaitility.await().atMost(Pause.TIMEOUT).until(this::left, left -> left == count);
+        }
+
+        private long left() {
+            return holder == Holder.TOPIC
+                    ? buffer.getOngoingTxnCount()
+                    : subscription.subscription().getTransactionPendingAckStats(false).ongoingTxnSize;
         }
 
         /** Call this once, after all have ended. */
