@@ -88,7 +88,14 @@ class ClusterSecurityTest {
         TestNode.Bookies bookies = new TestNode.Bookies();
         first.recover(bookies, "after", 5);
         await().atMost(TIMEOUT).until(() -> bookies.recovered.get() == 5);
-        assertThat(lines.list.size()).isBetween(1, 6);
+        // The limit is for ten seconds, and a busy machine needs several such periods.
+        List<ILoggingEvent> logged = List.copyOf(lines.list);
+        assertThat(logged)
+                .isNotEmpty()
+                .allSatisfy(start -> assertThat(logged)
+                        .filteredOn(line -> line.getTimeStamp() >= start.getTimeStamp()
+                                && line.getTimeStamp() < start.getTimeStamp() + 10_000)
+                        .hasSizeLessThanOrEqualTo(6));
     }
 
     /** Artery's magic bytes, a stream id, and a frame with a length of 2 GB. */
