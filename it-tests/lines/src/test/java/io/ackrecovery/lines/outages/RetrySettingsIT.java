@@ -205,11 +205,13 @@ class RetrySettingsIT {
                 .containsOnlyOnce(POLICIES, "asyncExists", OPEN)
                 .hasSizeLessThanOrEqualTo(8);
         assertThat(requests.take(topicOfFirst)).containsOnlyOnce(POLICIES);
+        // One request for a log that exists reads its cursor's position, where the early reads begin.
         assertThat(requestsOfLoad(subscription))
                 .containsOnlyOnce(POLICIES, "asyncExists", OPEN)
-                .hasSizeLessThanOrEqualTo(8);
+                .hasSizeLessThanOrEqualTo(9);
         scene.unloadCoordinator();
-        assertThat(requestsOfLoad(coordinator)).containsOnlyOnce(POLICIES, OPEN).hasSizeLessThanOrEqualTo(7);
+        // A coordinator also lists its ledgers while it reads which one it has used.
+        assertThat(requestsOfLoad(coordinator)).containsOnlyOnce(POLICIES, OPEN).hasSizeLessThanOrEqualTo(9);
     }
 
     @Test
