@@ -93,6 +93,10 @@ class StorageReturnIT {
             loading = logs.load();
             loading.keySet().forEach(name -> awaitBackoff(SubscriptionLogs.name(topic, name)));
             if (isOutage) {
+                // Just after a retry of another test has succeeded, only failed retries count.
+                for (String name : loading.keySet()) {
+                    new RecoveryResource(broker, SubscriptionLogs.name(topic, name)).retry();
+                }
                 Pause.until(() -> lines.all().stream().anyMatch(line -> line.startsWith("Outage detected")));
             }
         }
@@ -103,7 +107,7 @@ class StorageReturnIT {
 
         for (String name : loading.keySet()) {
             String log = SubscriptionLogs.name(topic, name);
-            assertThat(attempts(broker, log)).as(log).isBetween(2, MAX_ATTEMPTS);
+            assertThat(attempts(broker, log)).as(log).isBetween(2, MAX_ATTEMPTS + (isOutage ? 1 : 0));
             assertThat(((PendingAckHandleImpl) loading.get(name).get()).getIndividualAckPositions())
                     .hasSize(ENTRIES);
         }
