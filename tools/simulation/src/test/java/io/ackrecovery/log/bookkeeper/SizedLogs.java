@@ -113,6 +113,12 @@ final class SizedLogs implements PendingAckLogs, Timing {
         return copiedBytes;
     }
 
+    /** The windows of a client keep this object on the heap for good, and each later collection would visit its copies. */
+    void forget() {
+        copies.clear();
+        bookies = Optional.empty();
+    }
+
     long reservedBytes() {
         return batches.budget().total();
     }

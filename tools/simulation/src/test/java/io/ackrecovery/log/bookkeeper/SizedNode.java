@@ -108,5 +108,6 @@ final class SizedNode implements AutoCloseable {
     public void close() {
         system.close();
         loop.close();
+        logs.forget();
     }
 }
