@@ -509,6 +509,9 @@ class TieredStorageIT {
     }
 
     private static void assertNamesTheBucket(JsonNode finding) {
-        assertThat(finding.toString()).contains("Restore access to " + STORAGE).doesNotContain(WRONG_ADVICE);
+        // The action of each step has this field.
+        assertThat(finding.toString().replace("\"bookies\":[]", ""))
+                .contains("Restore access to " + STORAGE)
+                .doesNotContain(WRONG_ADVICE);
     }
 }
