@@ -6,6 +6,7 @@ import io.ackrecovery.pulsar.transactions.LeftoverEnd;
 import io.ackrecovery.pulsar.transactions.LowWaterMarks;
 import io.ackrecovery.pulsar.transactions.OpenTransactions;
 import io.ackrecovery.store.internal.Decision;
+import io.ackrecovery.store.internal.Leftover;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -74,8 +75,9 @@ final class Leftovers {
         // Not the metadata store's thread, because each step takes the lock of the buffer.
         Executor threads = topic.getBrokerService().getPulsar().getExecutor();
         Set<TxnID> inDoubt = buffer.inDoubt();
-        List<TxnID> beforeDoubt =
-                leftovers.stream().takeWhile(each -> !inDoubt.contains(each)).toList();
+        List<TxnID> beforeDoubt = leftovers.stream()
+                .takeWhile(each -> !Leftover.staysUnread(inDoubt.contains(each)))
+                .toList();
         CompletableFuture<Void> ended = beforeDoubt.isEmpty()
                 ? endOf(leftovers.get(0))
                 : LeftoverEnd.await(topic, beforeDoubt).thenComposeAsync(this::end, threads);

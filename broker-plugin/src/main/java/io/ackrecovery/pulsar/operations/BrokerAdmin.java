@@ -167,6 +167,7 @@ final class BrokerAdmin {
                 unfinished::logs,
                 link,
                 API_BASE,
+                settings.admin().maxBodyBytes(),
                 caller -> ((BrokerCaller) caller).usesTls());
         atEnd(replay, hanging::close);
         LossPreviews commands = hanging.inDoubtCommands(losses, settings.admin().answerTimeout());

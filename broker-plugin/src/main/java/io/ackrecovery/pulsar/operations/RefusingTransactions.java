@@ -1,6 +1,10 @@
 package io.ackrecovery.pulsar.operations;
 
+import io.ackrecovery.admin.brokers.Brokers;
+import io.ackrecovery.admin.hanging.EndCommand;
 import io.ackrecovery.admin.hanging.EndPreview;
+import io.ackrecovery.admin.hanging.EndReport;
+import io.ackrecovery.admin.hanging.EndStep;
 import io.ackrecovery.admin.hanging.HangingReport;
 import io.ackrecovery.admin.hanging.HangingTransactions;
 import io.ackrecovery.admin.hanging.Participant;
@@ -60,6 +64,21 @@ record RefusingTransactions(String broker, BrokerDirectory directory, Duration t
     @Override
     public CompletionStage<EndPreview> end(
             String transaction, List<String> topics, List<Participant> unlisted, boolean commit, boolean giveUp) {
+        throw refusal;
+    }
+
+    @Override
+    public CompletionStage<List<EndStep.Result>> steps(List<EndStep> steps) {
+        throw refusal;
+    }
+
+    @Override
+    public CompletionStage<EndReport> start(EndCommand command, String caller, Brokers brokers) {
+        throw refusal;
+    }
+
+    @Override
+    public CompletionStage<EndReport> progress(String id) {
         throw refusal;
     }
 }

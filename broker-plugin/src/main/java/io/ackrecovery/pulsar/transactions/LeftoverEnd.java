@@ -6,6 +6,7 @@ import com.google.common.collect.Maps;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.store.internal.Decision;
 import io.ackrecovery.store.internal.KeptIds;
+import io.ackrecovery.store.internal.Leftover;
 import io.ackrecovery.supervisor.policy.Backoff;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.time.Duration;
@@ -137,13 +138,12 @@ public record LeftoverEnd(Optional<Decision> decision, boolean isKept) {
                 log);
     }
 
-    /** Empty if the topic must keep the transaction open. */
+    /** For a topic that does not have the transaction in doubt. Empty if it must keep the transaction open. */
     public Optional<Decision> ofMessages() {
-        return decision.or(() -> isKept ? Optional.empty() : Optional.of(Decision.ABORT));
+        return new Leftover(decision, isKept, false).ofMessages();
     }
 
-    /** A stored commit does not say whether to apply the acknowledgements. Only {@code end-transaction} finds that out. */
     public boolean releasesAcknowledgements() {
-        return !isKept || decision.equals(Optional.of(Decision.ABORT));
+        return new Leftover(decision, isKept, false).releasesAcknowledgements();
     }
 }

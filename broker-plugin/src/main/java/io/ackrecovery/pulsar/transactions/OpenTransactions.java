@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.broker.transaction.buffer.impl.TopicTransactionBuffer;
@@ -41,11 +42,13 @@ public final class OpenTransactions {
      *
      * @param open the oldest first, with or without the ended transaction
      * @param lowWaterMarks by coordinator
+     * @param isAmongOthers whether others may end at the same time, so that any can become the first
      */
-    public static Optional<TxnID> abortedAfter(TxnID ended, Collection<TxnID> open, Map<Long, Long> lowWaterMarks) {
+    public static Stream<TxnID> abortedAfter(
+            TxnID ended, Collection<TxnID> open, Map<Long, Long> lowWaterMarks, boolean isAmongOthers) {
         return open.stream()
                 .filter(other -> !other.equals(ended))
-                .findFirst()
+                .limit(isAmongOthers ? open.size() : 1)
                 .filter(next -> isPassed(next, lowWaterMarks));
     }
 

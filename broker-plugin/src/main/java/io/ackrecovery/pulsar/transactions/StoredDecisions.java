@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.client.api.transaction.TxnID;
@@ -21,10 +22,8 @@ import org.apache.pulsar.metadata.api.MetadataStore;
 /**
  * What operators have decided, in the metadata store. It keeps a command that was interrupted, or one on another
  * broker, from ending the rest of a transaction the other way.
- *
- * @param max further decisions are refused. None is deleted, because a topic that has not loaded since may need it
  */
-public record StoredDecisions(MetadataStore store, int max) {
+public final class StoredDecisions {
 
     private static final String ROOT = Decision.ROOT;
     private static final Optional<Long> ONLY_IF_ABSENT = Optional.of(-1L);
@@ -37,6 +36,18 @@ public record StoredDecisions(MetadataStore store, int max) {
     /** The store of a loaded coordinator, which has read the earlier decisions during its replay. */
     public interface Listener {
         void onStored(TxnID transaction, Decision decision);
+    }
+
+    private final MetadataStore store;
+    private final int max;
+
+    /** Concurrent writes share it, because it reads the names of all decisions. */
+    private CompletableFuture<?> preparing = CompletableFuture.completedFuture(null);
+
+    /** @param max further decisions are refused. None is deleted, because a topic that has not loaded since may need it */
+    public StoredDecisions(MetadataStore store, int max) {
+        this.store = store;
+        this.max = max;
     }
 
     public static StoredDecisions of(PulsarService broker) {
@@ -95,9 +106,7 @@ public record StoredDecisions(MetadataStore store, int max) {
 
     /** Returns the decision that was stored first. */
     public CompletableFuture<Decision> putIfAbsent(TxnID transaction, Decision decision) {
-        return requireRoom()
-                // Not every store creates the parent of a path.
-                .thenCompose(room -> store.put(ROOT, new byte[0], Optional.empty()))
+        return prepare()
                 .thenCompose(root ->
                         store.put(path(transaction), decision.name().getBytes(StandardCharsets.UTF_8), ONLY_IF_ABSENT))
                 .thenApply(stored -> decision)
@@ -109,6 +118,16 @@ public record StoredDecisions(MetadataStore store, int max) {
     public CompletableFuture<Void> replace(TxnID transaction, Decision decision) {
         return store.put(path(transaction), decision.name().getBytes(StandardCharsets.UTF_8), Optional.empty())
                 .thenApply(stored -> null);
+    }
+
+    private synchronized CompletableFuture<?> prepare() {
+        if (preparing.isDone()) {
+            // Not every store creates the parent of a path.
+            preparing = requireRoom()
+                    .thenCompose(room -> store.put(ROOT, new byte[0], Optional.empty()))
+                    .orTimeout(1, TimeUnit.MINUTES);
+        }
+        return preparing;
     }
 
     private CompletableFuture<Void> requireRoom() {

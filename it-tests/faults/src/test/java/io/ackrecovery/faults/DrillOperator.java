@@ -156,7 +156,7 @@ final class DrillOperator {
     }
 
     private List<String> offeredEnds() throws Exception {
-        return commands(shell.run(TOOL + "find-hanging").output(), TOOL + "end-transaction ");
+        return commands(shell.run(TOOL + "find-hanging").output(), TOOL + "end-transaction --transaction ");
     }
 
     void requireNoFindings() throws IOException {

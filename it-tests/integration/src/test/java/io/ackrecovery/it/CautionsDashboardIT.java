@@ -147,7 +147,8 @@ class CautionsDashboardIT {
 
     /** The tables are for a tool that does not know the broker's providers. This broker knows that it has all three. */
     private static String withAllProviders(String cautions) {
-        return cautions.replaceAll("STOP_CLIENTS_IF_STOCK( NO_STOCK_BROKER)?|STOP_SCALABLE_CLIENTS", "CLIENTS_MAY_RUN");
+        return cautions.replaceAll("STOP_CLIENTS_IF_STOCK( NO_STOCK_BROKER)?", "CLIENTS_MAY_RUN")
+                .replace(" STOP_SCALABLE_CLIENTS", "");
     }
 
     private static void assertDoubtsKeepTheirCautions() throws Exception {

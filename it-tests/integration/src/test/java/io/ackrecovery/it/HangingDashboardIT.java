@@ -56,9 +56,9 @@ class HangingDashboardIT {
                             "sent its first message to " + TOPIC,
                             "It has no key.",
                             "public/default/<i>orders: holds back all messages",
-                            "Both ends may be wrong.",
+                            "Usually its own client has sent the open messages after the commit",
                             "uncommitted",
-                            "This command is only a preview.",
+                            "The printed command is only a preview.",
                             "Consumers of public/default/<i>orders are blocked.",
                             "Evidence: ",
                             "docs/migrations.md#one-id-for-two-transactions");
@@ -69,12 +69,16 @@ class HangingDashboardIT {
             }
 
             page.click("#hanging .actions button");
-            page.await("#transaction-message", "Both ends may be wrong, so the page sends none");
-            assertThat(page.inView("#transaction-dialog footer button")).containsExactly("Close");
+            page.await("#transaction-step .consent", "may never have been committed");
+            assertThat(browser.text("#confirm-end:disabled")).isEqualTo("Commit transaction " + transaction);
             assertThat(browser.text("#transaction-facts")).contains("<i>orders");
+            browser.screenshot(Path.of("target/screenshots/hanging-consent.png"));
+            assertThat(Accessibility.violations(browser)).isEmpty();
+            page.click("#transaction-step .consent input");
+            page.click("#confirm-end:enabled");
+            page.await("#transaction-message.success", transaction + " is committed");
             page.click("#cancel-end");
 
-            assertThat(api.send(transaction, "commit")).startsWith("200");
             Pause.until(() -> browser.text("#hanging").isEmpty());
             assertThat(browser.consoleMessages()).isEmpty();
             try (Consumer<Integer> consumer = broker.client().subscribe(TOPIC)) {

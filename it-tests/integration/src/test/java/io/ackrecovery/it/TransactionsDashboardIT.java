@@ -158,18 +158,21 @@ class TransactionsDashboardIT {
         api.awaitHanging(id);
 
         open("#dialog=transaction&step=commit&transaction=" + id);
-        page.await(MESSAGE, "cannot be committed");
-        assertThat(page.inView("#transaction-dialog footer button")).containsExactly("Abort …", "Close");
+        page.await(MESSAGE, "Cannot commit", "the recorded decision is abort");
+        page.await("#transaction-step .consent", "although messages can be lost");
+        assertThat(browser.text(CONFIRM)).isEmpty();
         page.await("#hanging " + button("Abort", id), "Abort");
         assertThat(browser.text("#hanging " + button("Commit", id))).isEmpty();
 
         page.click("#transaction-dialog " + button("Abort", id));
-        page.intercept("/abort", "() => Response.json({error: 'the topic does not answer'}, {status: 503})");
+        page.await(CONFIRM, "Abort");
+        page.intercept(
+                "/ends",
+                "(send) => window.failed ? send() : (window.failed = Response.json({error: 'the topic does not answer'}, {status: 503}))");
         page.click(CONFIRM);
         page.await(MESSAGE, "may have ended only in part", "the topic does not answer");
         page.await("#transaction-dialog", "late, subscription sub");
 
-        page.intercept("/abort", "(send) => send()");
         page.click(CONFIRM);
         page.await(MESSAGE, id + " is aborted");
         assertThat(delivered(topic)).contains(1);
@@ -186,7 +189,7 @@ class TransactionsDashboardIT {
         assertThat(api.send(id, "commit")).startsWith("200");
         page.click(CONFIRM);
 
-        page.await(MESSAGE, "Nothing was sent", "no longer open");
+        page.await(MESSAGE, "Nothing was ended, because the preview has changed", "no longer open");
         assertThat(delivered(NAMESPACE + "contested")).containsExactly(0, 1);
     }
 

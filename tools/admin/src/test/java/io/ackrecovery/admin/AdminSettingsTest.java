@@ -19,7 +19,7 @@ class AdminSettingsTest {
                         Duration.ofSeconds(5),
                         Duration.ofSeconds(10),
                         256,
-                        8192,
+                        64 * 1024,
                         1000,
                         10_000,
                         1000,

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,6 +33,7 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
     private static final String UNAVAILABLE = "--unavailable";
     private static final String JSON = "--json";
     private static final String TRANSACTION = "--transaction";
+    private static final String ALL_DECIDED = "--all-decided";
     private static final String COMMIT = "--commit";
     private static final String ABORT = "--abort";
     private static final String TOPICS = "--topics";
@@ -184,17 +186,24 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
                         (options, recoveries, output) -> new FindHanging(recoveries.api(), output).run()),
                 new Command(
                         "end-transaction",
-                        "Commits or aborts a transaction that hangs, or that a skip has left in doubt",
+                        "Commits or aborts transactions that hang, or that a skip has left in doubt",
                         parameters(
-                                option("The transaction as status shows it, for example (0,12)", TRANSACTION),
+                                option(
+                                        "The transaction, for example (0,12), or several separated by commas",
+                                        TRANSACTION),
+                                flag(
+                                        "End each hanging transaction whose decision the evidence proves, and list the others",
+                                        ALL_DECIDED),
                                 flag("Commit it", COMMIT),
                                 flag("Abort it", ABORT),
                                 option("Load these topics first, separated by commas", TOPICS),
                                 flag("End it without the topics that were deleted or terminated", GIVE_UP),
                                 flag(
-                                        "First read all logs of the Pulsar cluster for its participants and markers",
+                                        "Read all logs of the Pulsar cluster again, or although the end does not need that",
                                         SEARCH),
-                                flag("End it although messages can be lost", ACCEPT_LOSS),
+                                flag(
+                                        "End it although messages can be lost, and without a search unless --search is given",
+                                        ACCEPT_LOSS),
                                 flag("End it; otherwise only show what it holds", YES)),
                         out,
                         AckRecoveryCommands::endTransaction));
@@ -302,30 +311,46 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
         String transaction = (String) options.get(TRANSACTION);
         boolean commit = isSet(options, COMMIT);
         boolean abort = isSet(options, ABORT);
-        if (transaction == null || commit == abort && (commit || isSet(options, YES))) {
-            throw refusal("Specify --transaction, and either --commit or --abort");
+        boolean allDecided = isSet(options, ALL_DECIDED);
+        if (allDecided
+                && (transaction != null
+                        || commit
+                        || abort
+                        || options.get(TOPICS) != null
+                        || isSet(options, ACCEPT_LOSS))) {
+            throw refusal(
+                    "--all-decided follows the evidence: omit --transaction, --commit, --abort, --topics and --accept-loss");
+        }
+        if (!allDecided && (transaction == null || commit == abort && (commit || isSet(options, YES)))) {
+            throw refusal("Specify --transaction, and either --commit or --abort. Or specify --all-decided");
         }
         if (!RecoveryFilter.of(options).isEmpty() || options.get(Scope.BROKER) != null) {
             throw refusal(
                     "A transaction ends everywhere: use --topics, not --topic, --subscription, --namespace or --broker");
         }
-        List<String> topics = options.get(TOPICS) instanceof String list ? EndHanging.parseTopics(list) : List.of();
-        new EndHanging(
-                        recoveries,
-                        out,
-                        transaction,
-                        topics,
-                        isSet(options, GIVE_UP),
-                        isSet(options, SEARCH),
-                        isSet(options, ACCEPT_LOSS))
-                .run(
-                        commit == abort ? Optional.empty() : Optional.of(commit ? EndHanging.COMMIT : EndHanging.ABORT),
-                        isSet(options, YES));
+        List<String> ids = transaction == null ? List.of() : EndTransactions.parseIds(transaction);
+        Optional<String> decision =
+                commit == abort ? Optional.empty() : Optional.of(commit ? RulingText.COMMIT : RulingText.ABORT);
+        Map<String, Object> command = new TreeMap<>(Map.of(
+                "transactions", ids,
+                "allDecided", allDecided,
+                "topics", options.get(TOPICS) instanceof String list ? EndTransactions.parseTopics(list) : List.of(),
+                "giveUp", isSet(options, GIVE_UP),
+                "search", isSet(options, SEARCH),
+                "acceptLoss", isSet(options, ACCEPT_LOSS),
+                "confirmed", isSet(options, YES)));
+        decision.ifPresent(end -> command.put("decision", end));
+        JsonNode report = new EndTransactions(recoveries.api()).run(command);
+        Optional<String> error = new EndText(out, report, decision, isSet(options, YES)).print();
+        if (error.isPresent()) {
+            throw refusal(error.get());
+        }
         if (commit != abort
+                && ids.size() == 1
                 && options.get(TOPICS) == null
                 && Stream.of(YES, GIVE_UP, SEARCH, ACCEPT_LOSS).noneMatch(flag -> isSet(options, flag))) {
             // A script may take the success of this form for the end of the transaction.
-            throw refusal("A transaction ends only with --yes. For one that is in doubt, also add --search");
+            throw refusal("A transaction ends only with --yes");
         }
     }
 

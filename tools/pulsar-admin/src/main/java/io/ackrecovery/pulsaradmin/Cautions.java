@@ -17,7 +17,7 @@ final class Cautions {
     /** What holds while a coordinator has transactions in doubt, and after their end. */
     private static List<String> ofDoubts(BrokerApi api) throws Exception {
         try {
-            return new RulingText(api.ruling(Set.of("in_doubt"))).lasting(EndHanging.COMMIT);
+            return new RulingText(api.ruling(Set.of("in_doubt"))).lasting(RulingText.COMMIT);
         } catch (PulsarAdminException noRuling) {
             // The commands for transactions in doubt also work on a broker without the tools for hanging ones.
             return List.of(NOT_KNOWN);

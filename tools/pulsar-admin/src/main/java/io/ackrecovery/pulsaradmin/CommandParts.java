@@ -19,7 +19,6 @@ final class CommandParts {
                 Output.texts(parts.path("decisions")),
                 Output.texts(parts.path("topics")),
                 parts.path("giveUp").asBoolean(),
-                parts.path("search").asBoolean(),
                 parts.path("confirmed").asBoolean());
     }
 
@@ -28,7 +27,7 @@ final class CommandParts {
         ObjectNode parts = hanging.putObject("commandParts");
         parts.set("decisions", JSON.valueToTree(ends.decisions()));
         parts.set("topics", JSON.valueToTree(ends.topics()));
-        parts.put("giveUp", ends.giveUp()).put("search", ends.search()).put("confirmed", ends.confirmed());
+        parts.put("giveUp", ends.giveUp()).put("search", false).put("confirmed", ends.confirmed());
         parts.set("previews", JSON.valueToTree(ends.previews()));
     }
 }

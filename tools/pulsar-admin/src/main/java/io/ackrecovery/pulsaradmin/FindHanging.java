@@ -7,13 +7,13 @@ import io.ackrecovery.operations.text.EndCommands;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pulsar.client.admin.PulsarAdminException;
 
@@ -81,29 +81,44 @@ record FindHanging(BrokerApi api, Output out) {
                 }
             }
         }
-        Map<Set<String>, JsonNode> rulings = new HashMap<>();
-        for (List<ObjectNode> findings : byTransaction.values()) {
-            Optional<ObjectNode> pending = findings.stream()
-                    .filter(finding -> finding.path("pending").asBoolean())
-                    .findFirst();
-            if (pending.isPresent()) {
-                findings.forEach(finding -> withhold(pending.get(), finding));
-                continue;
-            }
-            Set<String> facts = new HashSet<>();
-            findings.forEach(finding -> finding.path("facts").forEach(fact -> facts.add(fact.asText())));
-            JsonNode ruling = rulings.get(facts);
-            if (ruling == null) {
-                ruling = api.ruling(new TreeSet<>(facts));
-                rulings.put(facts, ruling);
-            }
+        Map<String, Set<String>> facts = new HashMap<>();
+        byTransaction.forEach((transaction, findings) -> findings.stream()
+                .filter(finding -> finding.path("pending").asBoolean())
+                .findFirst()
+                .ifPresentOrElse(
+                        pending -> findings.forEach(finding -> withhold(pending, finding)),
+                        () -> facts.put(transaction, factsOf(findings))));
+        Map<Set<String>, JsonNode> rulings = rulings(facts.values(), List.of());
+        if (rulings.size() > 1
+                && rulings.values().stream()
+                        .anyMatch(ruling -> ruling.path("stopsClients").asBoolean())) {
+            rulings = rulings(facts.values(), List.of("others_at_risk"));
+        }
+        for (Map.Entry<String, Set<String>> each : facts.entrySet()) {
+            JsonNode ruling = Objects.requireNonNull(rulings.get(each.getValue()));
+            List<ObjectNode> findings = byTransaction.getOrDefault(each.getKey(), List.of());
             boolean giveUp = findings.stream()
                     .anyMatch(finding -> CommandParts.of(finding).giveUp());
-            for (ObjectNode finding : findings) {
-                apply(ruling, giveUp, finding);
-                combined.put(finding.path("transaction").asText(), ruling);
-            }
+            findings.forEach(finding -> apply(ruling, giveUp, finding));
+            combined.put(each.getKey(), ruling);
         }
+    }
+
+    private static Set<String> factsOf(List<ObjectNode> findings) {
+        return findings.stream()
+                .flatMap(finding -> Stream.of(finding.path("facts"), finding.path("hints")))
+                .flatMap(names -> Output.texts(names).stream())
+                .collect(Collectors.toSet());
+    }
+
+    private Map<Set<String>, JsonNode> rulings(Collection<Set<String>> facts, List<String> ofAll) throws Exception {
+        Map<Set<String>, JsonNode> rulings = new HashMap<>();
+        for (Set<String> each : Set.copyOf(facts)) {
+            rulings.put(
+                    each,
+                    api.ruling(Stream.concat(each.stream(), ofAll.stream()).toList()));
+        }
+        return rulings;
     }
 
     /** The logs that one broker has yet to search can contradict what the others have found. */
@@ -114,12 +129,10 @@ record FindHanging(BrokerApi api, Output out) {
 
     private static void apply(JsonNode ruling, boolean giveUp, ObjectNode finding) {
         EndCommands own = CommandParts.of(finding);
-        boolean isOnlyPreview = EndHanging.idMayBeReused(ruling);
-        boolean search = ruling.path("needsSearch").asBoolean() || isOnlyPreview;
+        RulingText text = new RulingText(ruling);
         CommandParts.set(
                 finding,
-                new EndCommands(
-                        own.transaction(), EndHanging.offered(ruling), own.topics(), giveUp, search, !isOnlyPreview));
+                new EndCommands(own.transaction(), text.offered(), own.topics(), giveUp, !text.idMayBeReused()));
         Stream.of("decision", "outcome", "reason", "evidence", "unexamined")
                 .forEach(field -> finding.set(field, ruling.get(field)));
     }

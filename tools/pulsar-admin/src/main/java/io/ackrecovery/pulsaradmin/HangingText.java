@@ -21,6 +21,9 @@ record HangingText(Output out) {
     /** With more, a transaction and its explanation would not fit on one screen. */
     private static final int MAX_PARTICIPANTS = 4;
 
+    /** Of one cause whose decision is proven. The others need no look, because one command ends them all. */
+    private static final int MAX_PROVEN = 20;
+
     private record Cause(String kind, JsonNode ruling) {}
 
     private record Found(String broker, JsonNode hanging) {}
@@ -42,13 +45,26 @@ record HangingText(Output out) {
             }
         });
         byCause.forEach(this::printCause);
+        if (rulings.size() > 1) {
+            out.note("One command ends all whose decision the evidence proves, and lists the others:");
+            out.line("    " + EndCommands.ALL_DECIDED + " --yes");
+        }
     }
 
     /** Rulings that differ only in what is not printed are one cause. */
     private static JsonNode printed(JsonNode ruling) {
         ObjectNode copy = ruling.deepCopy();
-        copy.retain("pending", "outcome", "decision", "reason", "unexamined", "idMayBeReused", "warnings", "advice");
-        for (String end : List.of(EndHanging.COMMIT, EndHanging.ABORT)) {
+        copy.retain(
+                "pending",
+                "outcome",
+                "decision",
+                "reason",
+                "unexamined",
+                "idMayBeReused",
+                "proven",
+                "warnings",
+                "advice");
+        for (String end : List.of(RulingText.COMMIT, RulingText.ABORT)) {
             copy.putObject(end)
                     .put("effect", ruling.path(end).path("effect").asText())
                     .put("withheld", ruling.path(end).path("withheld").asBoolean());
@@ -67,7 +83,13 @@ record HangingText(Output out) {
         RulingText ruling = new RulingText(cause.ruling());
         ruling.printEvidence(out);
         ruling.explanation().forEach(paragraph -> out.wrap("  ", paragraph.text()));
-        byTransaction.forEach((transaction, reports) -> printTransaction(transaction, reports, ruling));
+        int shown = cause.ruling().path("proven").asBoolean() ? Math.min(count, MAX_PROVEN) : count;
+        byTransaction.entrySet().stream()
+                .limit(shown)
+                .forEach(each -> printTransaction(each.getKey(), each.getValue(), ruling));
+        if (shown < count) {
+            out.paragraph("  And " + (count - shown) + " more, which the preview of --all-decided lists.");
+        }
         if (count > 1) {
             Cautions.remind(out, ruling.explanation());
         }
@@ -107,19 +129,15 @@ record HangingText(Output out) {
                 .forEach(end -> Step.of(ruling.action(end), merged(ends, end)).print(out));
     }
 
-    /** Each broker names only its own topics. One that has none adds --search, which the others may not need. */
+    /** Each broker names only its own topics. */
     private static String merged(List<EndCommands> ofBrokers, String end) {
         List<EndCommands> offering = ofBrokers.stream()
                 .filter(each -> each.decisions().contains(end))
                 .toList();
-        EndCommands first = offering.stream()
-                .filter(each -> !each.topics().isEmpty())
-                .findFirst()
-                .orElse(offering.get(0));
+        EndCommands first = offering.get(0);
         List<String> topics =
                 offering.stream().flatMap(each -> each.topics().stream()).toList();
-        return new EndCommands(
-                        first.transaction(), List.of(end), topics, first.giveUp(), first.search(), first.confirmed())
+        return new EndCommands(first.transaction(), List.of(end), topics, first.giveUp(), first.confirmed())
                 .command(end);
     }
 

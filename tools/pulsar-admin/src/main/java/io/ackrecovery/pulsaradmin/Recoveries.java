@@ -10,10 +10,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import org.apache.pulsar.client.admin.PulsarAdmin;
 import org.apache.pulsar.client.admin.PulsarAdminException;
-import org.apache.pulsar.common.naming.TopicName;
 
 /** The recoveries of the brokers in the {@link Scope} of one command. */
 final class Recoveries {
@@ -39,20 +37,6 @@ final class Recoveries {
 
     BrokerApi api() {
         return api;
-    }
-
-    /** Empty unless the topic is partitioned. */
-    List<String> partitions(String topic) throws PulsarAdminException {
-        try {
-            return IntStream.range(0, admin.topics().getPartitionedTopicMetadata(topic).partitions)
-                    .mapToObj(index -> TopicName.get(topic).getPartition(index).toString())
-                    .toList();
-        } catch (PulsarAdminException failed) {
-            if (failed.getStatusCode() / 100 != 4) {
-                throw failed;
-            }
-            return List.of();
-        }
     }
 
     /** @param phase null for any */

@@ -14,6 +14,11 @@ import java.util.stream.Stream;
  */
 record RulingText(JsonNode ruling) {
 
+    static final String COMMIT = "commit";
+    static final String ABORT = "abort";
+    static final String NO_SAFE_END =
+            "No end is safe now. Without --yes, end-transaction shows what --commit or --abort needs.";
+
     /**
      * The first line of a finding.
      *
@@ -47,6 +52,19 @@ record RulingText(JsonNode ruling) {
         return names.get(0) + (names.size() > 1 ? " and " + (names.size() - 1) + " more" : "");
     }
 
+    /** The ends that may be right. */
+    List<String> offered() {
+        return ruling.hasNonNull("decision")
+                ? List.of(ruling.get("decision").asText())
+                : Stream.of(COMMIT, ABORT)
+                        .filter(end -> !ruling.path(end).path("withheld").asBoolean())
+                        .toList();
+    }
+
+    boolean idMayBeReused() {
+        return ruling.path("idMayBeReused").asBoolean();
+    }
+
     void printEvidence(Output out) {
         if (ruling.hasNonNull("outcome")) {
             out.wrap(
@@ -65,7 +83,7 @@ record RulingText(JsonNode ruling) {
         if (hasAdvice()) {
             return Paragraph.of(ruling.get("advice"));
         }
-        String last = EndHanging.offered(ruling).isEmpty() ? EndHanging.NO_SAFE_END : "An end cannot be undone.";
+        String last = offered().isEmpty() ? NO_SAFE_END : "An end cannot be undone.";
         return Stream.concat(
                         texts(ruling.path("warnings")).stream()
                                 .map(warning -> new Paragraph(Paragraph.CAUTION, warning)),
@@ -92,8 +110,9 @@ record RulingText(JsonNode ruling) {
         if (hasAdvice()) {
             return advice(end).path("action").asText();
         }
-        boolean isClear =
-                ruling.hasNonNull("decision") && !EndHanging.isConflict(ruling) && !EndHanging.idMayBeReused(ruling);
+        boolean isClear = ruling.hasNonNull("decision")
+                && !ruling.path("outcome").asText().equals("conflict")
+                && !idMayBeReused();
         return isClear ? "End it." : "Only if the application shows that this end is right, " + end + " it.";
     }
 

@@ -10,7 +10,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.pulsar.client.admin.PulsarAdmin;
@@ -28,6 +27,8 @@ class AckRecoveryCommandsTest {
     private static final String TWO_BROKERS = "{\"brokers\": [\"a\", \"b\"]}";
     private static final String TOO_OLD = "a release of the plug-in before 2.0.0";
     private static final String TOPIC = "persistent://t/n/orders";
+    private static final String RUNNING =
+            "{\"id\": \"7\", \"broker\": \"a\", \"done\": false, \"summary\": \"Asking\"}";
 
     private static ScriptedBroker broker;
     private static PulsarAdmin admin;
@@ -266,11 +267,11 @@ class AckRecoveryCommandsTest {
                  {"transaction": "(0,1)", "facts": ["%s"], "participants": [{"topic": "t"}],
                   "commandParts": {"decisions": ["abort"], "topics": ["t"], "confirmed": true}}]}
                 """;
-        scriptHanging("a", "acks_open");
+        scriptRulings();
         broker.on("GET brokers/a/hanging/now", 200, report.replace("%s", "acks_open"))
                 .on("GET brokers/b/hanging/now", 200, report.replace("%s", "commit_marker"));
         assertThat(run("find-hanging", Map.of()))
-                .contains("'(0,1)' --topics t --commit --search --yes")
+                .contains("'(0,1)' --topics t --commit --yes")
                 .doesNotContain("--abort");
 
         broker.on("GET brokers/a/hanging/now", 200, "{\"checkedAt\": \"now\"}");
@@ -282,7 +283,7 @@ class AckRecoveryCommandsTest {
 
     @Test
     void findHangingPrintsNoEndWhileOneBrokerHasYetToSearch() throws Exception {
-        scriptHanging("a", "acks_open");
+        scriptRulings();
         broker.on("GET brokers/a/hanging/now", 200, """
                 {"checkedAt": "now", "count": 1, "transactions": [{"transaction": "(0,1)", "facts": ["acks_open"],
                  "commands": ["end --abort --yes"], "commandParts": {"decisions": ["abort"], "confirmed": true}}]}
@@ -297,70 +298,62 @@ class AckRecoveryCommandsTest {
     }
 
     @Test
-    void aCommitOnOneBrokerForbidsTheAbortOnAllAndMessagesGoFirst() throws Exception {
-        scriptHanging("a", "acks_open");
-        scriptHanging("b", "commit_marker");
+    void anEndAsksOneBrokerAndFollowsItsProgress() throws Exception {
+        broker.on("GET brokers", 200, TWO_BROKERS)
+                .on("POST brokers/a/ends", 200, RUNNING)
+                .once("GET brokers/a/ends/7", 200, RUNNING)
+                .on("GET brokers/a/ends/7", 200, "{\"done\": true, \"summary\": \"2 transactions: 2 committed.\"}");
 
-        assertFails(
-                "the recorded decision is commit",
-                "end-transaction",
-                Map.of("--transaction", "(0,1)", "--abort", true, "--yes", true));
-        assertThat(run("end-transaction", Map.of("--transaction", "(0,1)")))
-                .contains(TOPIC + ": holds", "Nothing was ended. Repeat the command with --commit and --yes");
-        assertThat(ends()).isEmpty();
-
-        run("end-transaction", Map.of("--transaction", "(0,1)", "--commit", true, "--yes", true));
-        assertThat(ends()).containsExactly("a commit", "b commit", "a commit", "b commit");
+        assertThat(run(
+                        "end-transaction",
+                        Map.of(
+                                "--transaction",
+                                "\uFEFF(0,1), (0, 2)\r\n(0,1)\r\n",
+                                "--topics",
+                                "t/n/a%2Cb",
+                                "--commit",
+                                true,
+                                "--yes",
+                                true)))
+                .contains("2 committed");
         assertThat(broker.commands())
-                .filteredOn(request -> request.contains("/commit "))
-                .allMatch(request -> request.contains("[\"acks_open\",\"commit_marker\"]"))
-                .extracting(request -> request.contains("\"messagesOnly\":true"))
-                .containsExactly(true, true, false, false);
+                .singleElement()
+                .asString()
+                .contains(
+                        "\"transactions\":[\"(0,1)\",\"(0,2)\"]",
+                        "persistent://t/n/a,b",
+                        "\"decision\":\"commit\"",
+                        "\"confirmed\":true");
+
+        broker.on("GET brokers/a/ends/7", 502, "{\"error\": \"broker a did not answer\"}");
+        assertFails("repeat the command", "end-transaction", Map.of("--all-decided", true, "--yes", true));
     }
 
     @Test
-    void endsNothingUnlessEveryBrokerAndTopicWasExamined() {
-        scriptHanging("a", "commit_marker");
-        Map<String, Object> options = new HashMap<>(Map.of("--transaction", "(0,1)", "--commit", true, "--yes", true));
-
-        options.put("--topics", TOPIC);
-        assertFails("Nothing was ended. Broker b", "end-transaction", options);
-        scriptHanging("b", "commit_marker");
-        options.put("--topics", TOPIC + ",t/n/a%2Cb");
-        assertFails("no broker has examined persistent://t/n/a,b", "end-transaction", options);
-        options.put("--topics", "100%");
-        assertFails("--topics needs topic names", "end-transaction", options);
-        assertThat(ends()).isEmpty();
-    }
-
-    @Test
-    void endsNothingIfALaterBrokerObjects() {
-        scriptHanging("a", "commit_marker");
-        String preview = "POST brokers/b/transactions/%280%2C1%29/preview";
-        Map<String, Object> options = Map.of("--transaction", "(0,1)", "--commit", true, "--yes", true);
-
-        broker.on(preview, 200, "{\"facts\": [], \"obstacles\": [\"another must end first\"]}");
-        assertFails("another must end first", "end-transaction", options);
-        broker.on(preview, 200, "{}");
-        assertFails(TOO_OLD, "end-transaction", options);
-        broker.on(preview, 200, "{\"facts\": [\"not_recovered\"]}")
-                .on(
-                        "GET ruling?facts=commit_marker%2Cnot_recovered",
-                        200, "{\"advice\": {}, \"commit\": {\"refusal\": \"may have the decision\"}}");
-        assertFails("may have the decision", "end-transaction", options);
-
-        assertThat(ends()).isEmpty();
+    void anEndWithWrongOptionsAsksNoBroker() {
+        assertFails(
+                "--topics needs topic names", "end-transaction", Map.of("--transaction", "(0,1)", "--topics", "100%"));
+        assertFails("has the form (0,12)", "end-transaction", Map.of("--transaction", "(0,1),(0,2"));
+        assertFails("has the form (0,12)", "end-transaction", Map.of("--transaction", ""));
+        assertFails("either --commit or --abort", "end-transaction", Map.of("--transaction", "(0,1)", "--yes", true));
+        assertFails("follows the evidence", "end-transaction", Map.of("--all-decided", true, "--abort", true));
+        assertFails("follows the evidence", "end-transaction", Map.of("--all-decided", true, "--accept-loss", true));
+        assertThat(broker.commands()).isEmpty();
     }
 
     @Test
     void withoutAConfirmationNothingEndsAndAScriptFails() throws Exception {
-        scriptHanging("a", "commit_marker");
-        scriptHanging("b", "commit_marker");
+        broker.on("GET brokers", 200, TWO_BROKERS).on("POST brokers/a/ends", 200, """
+                {"done": true, "transactions": [{"state": "open"}], "detail": {"ruling": {}, "previews": [{"broker": "a"}]}}
+                """);
 
         assertFails("only with --yes", "end-transaction", Map.of("--transaction", "(0,1)", "--commit", true));
         assertThat(run("end-transaction", Map.of("--transaction", "(0,1)", "--topics", "", "--commit", true)))
                 .contains("Nothing was ended");
-        assertThat(ends()).isEmpty();
+        assertThat(new ObjectMapper()
+                        .readTree(run("end-transaction", Map.of("--transaction", "(0,1)", "--json", true))))
+                .hasToString("[{\"broker\":\"a\"}]");
+        assertThat(broker.commands()).allMatch(request -> request.contains("\"confirmed\":false"));
     }
 
     @Test
@@ -501,16 +494,13 @@ class AckRecoveryCommandsTest {
     @Test
     void anOldBrokerBehindANewOneOrAProxyEndsNothing() {
         Map<String, Object> options = Map.of("--transaction", "(0,1)", "--commit", true, "--yes", true);
-        scriptHanging("a", "commit_marker");
-        scriptHanging("b", "commit_marker");
-
-        broker.on("GET brokers/b/version", 200, version("1.7.0"));
-        assertFails("Broker b: A broker runs " + TOO_OLD, "end-transaction", options);
-
-        broker.on("GET brokers/b/version", 200, version("2.0.0"))
-                .on("GET ruling?facts=commit_marker", 200, "{\"decision\": \"commit\"}");
+        broker.on("GET brokers", 200, TWO_BROKERS).on("GET brokers/a/version", 200, version("1.7.0"));
         assertFails(TOO_OLD, "end-transaction", options);
-        assertThat(ends()).isEmpty();
+        assertThat(broker.commands()).isEmpty();
+
+        broker.on("GET brokers/a/version", 200, version("3.0.0"))
+                .on("POST brokers/a/ends", 404, "{\"error\": \"no such path\"}");
+        assertFails("Nothing was ended, because a broker runs an earlier release", "end-transaction", options);
     }
 
     @Test
@@ -535,7 +525,7 @@ class AckRecoveryCommandsTest {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
 
         assertThatThrownBy(() -> run("find-hanging", Map.of(), out)).hasMessageContaining("were not combined");
-        assertThat(out.toString()).containsSubsequence("Caution: Stop the clients.", "'(0,1)' --abort --search --yes");
+        assertThat(out.toString()).containsSubsequence("Caution: Stop the clients.", "'(0,1)' --abort --yes");
     }
 
     @Test
@@ -679,19 +669,13 @@ class AckRecoveryCommandsTest {
                 .doesNotContain("[2]");
     }
 
-    private void scriptHanging(String id, String fact) {
+    private void scriptRulings() {
         String ruling = """
                 {"advice": {}, "decision": "commit", "needsSearch": true, "abort": {"refusal": "the recorded decision is commit"}}
                 """;
         broker.on("GET ruling?facts=commit_marker", 200, ruling)
                 .on("GET ruling?facts=acks_open%2Ccommit_marker", 200, ruling);
-        String preview = """
-                {"coordinator": "forgotten", "facts": ["%s"], "examinedTopics": ["%2$s"],
-                 "participants": [{"topic": "%2$s", "state": "holds"}]}
-                """.formatted(fact, TOPIC);
-        broker.on("GET brokers", 200, TWO_BROKERS)
-                .on("POST brokers/" + id + "/transactions/%280%2C1%29/preview", 200, preview)
-                .on("POST brokers/" + id + "/transactions/%280%2C1%29/commit", 200, preview);
+        broker.on("GET brokers", 200, TWO_BROKERS);
     }
 
     private List<String> ends() {

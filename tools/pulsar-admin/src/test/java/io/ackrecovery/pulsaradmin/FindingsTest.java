@@ -30,7 +30,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pulsar.admin.cli.extensions.CommandExecutionContext;
 import org.apache.pulsar.client.admin.PulsarAdmin;
-import org.apache.pulsar.client.admin.PulsarAdminException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,7 +39,7 @@ import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The whole output of the commands for transactions and skips, with the real rule and advice behind a scripted broker.
+ * The whole output of {@code find-hanging} and {@code skip}, with the real rule and advice behind a scripted broker.
  */
 class FindingsTest {
 
@@ -100,7 +99,8 @@ class FindingsTest {
 
         assertThat(found.lines().filter(line -> !line.isEmpty() && !line.startsWith("  - If you know")))
                 .doesNotHaveDuplicates();
-        assertThat(found.lines().filter(line -> line.endsWith(" --yes"))).hasSize(100);
+        assertThat(found.lines().filter(line -> line.matches(".* --transaction .* --yes")))
+                .hasSize(100);
         Printed.assertEachCommandStandsAlone(found);
         assertThat(found.split("\n\n", -1)).hasSize(53).allMatch(paragraph -> Printed.rows(paragraph) <= Printed.ROWS);
     }
@@ -121,22 +121,22 @@ class FindingsTest {
 
     @ParameterizedTest
     @CsvFileSource(files = TABLES + "ends.csv")
-    void anEndFollowsItsCautionsAndRepeatsThoseThatLast(String end, String facts, String before, String after)
-            throws Exception {
+    void anEndFollowsItsCautions(String end, String facts, String before) throws Exception {
         script(1, "unknown_to_coordinator", facts);
         String found = run("find-hanging", Map.of());
-        String preview =
-                run("end-transaction", Map.of("--transaction", "(0,900)", "--give-up", true, "--" + end, true));
 
         assertThat(Printed.cautions(found.substring(0, found.indexOf("pulsar-admin ack-recovery end-"))))
                 .isEqualTo(before);
-        assertThat(Printed.cautions(preview)).isEqualTo(before);
-        assertThat(List.of(found, preview)).allMatch(output -> Printed.rows(output) <= Printed.ROWS);
+        assertThat(Printed.rows(found)).isLessThanOrEqualTo(Printed.ROWS);
+    }
 
-        script(1, "unknown_to_coordinator", facts + " searched_all");
-        String result = run("end-transaction", Map.of("--transaction", "(0,900)", "--" + end, true, "--yes", true));
+    @Test
+    void oneCommandStandsForManyWhoseDecisionIsProven() throws Exception {
+        script(500, "unknown_to_coordinator", "erased commit_marker messages_open");
+        String found = run("find-hanging", Map.of());
 
-        assertThat(Printed.cautions(result)).isEqualTo(after);
+        assertThat(found).containsSubsequence("500 hanging", "caution", "And 480 more", "--all-decided --yes");
+        assertThat(found.lines().filter(line -> line.contains("--commit"))).hasSize(20);
     }
 
     @Test
@@ -171,18 +171,6 @@ class FindingsTest {
 
         assertThat(found).contains("And 96 more");
         assertThat(Printed.rows(found)).isLessThanOrEqualTo(Printed.ROWS);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"foreign, " + FOREIGN, "late-acknowledgement, forgotten commit_marker acks_late"})
-    void anEndPrintsItsPreviewOrItsResult(String name, String facts) throws Exception {
-        script(1, "unknown_to_coordinator", facts);
-
-        Printed.assertIsAsInFile(
-                "end-" + name + "-preview", run("end-transaction", Map.of("--transaction", "(0,900)")));
-        Printed.assertIsAsInFile(
-                "end-" + name + "-result",
-                run("end-transaction", Map.of("--transaction", "(0,900)", "--commit", true, "--yes", true)));
     }
 
     @ParameterizedTest
@@ -296,19 +284,6 @@ class FindingsTest {
         Set<String> facts = facts(names);
         answer("GET brokers/broker-1/hanging/now", report(count, kind, names));
         answer(rulingRequest(names), view(ruling(names)));
-        for (String command : List.of("preview", "commit", "abort")) {
-            answer(
-                    "POST brokers/broker-1/" + EndHanging.path("(0,900)", command),
-                    Map.of(
-                            "coordinator",
-                            "forgotten",
-                            "facts",
-                            facts,
-                            "examinedTopics",
-                            List.of(TOPIC),
-                            "participants",
-                            participants(names, 0)));
-        }
     }
 
     private static List<Map<String, Object>> participants(String facts, int index) {
@@ -338,7 +313,7 @@ class FindingsTest {
                 .put("decision", ruling.decision().map(Decision::toString).orElse(null))
                 .put("reason", ruling.reason())
                 .put("unexamined", EndAdvice.of(ruling).unexamined().orElse(null))
-                .put("needsSearch", ruling.needsSearch())
+                .put("proven", ruling.proven().isPresent())
                 .put("idMayBeReused", ruling.idMayBeReused());
         EndAdvice advice = EndAdvice.of(ruling);
         ObjectNode words = view.putObject("advice")
@@ -426,12 +401,7 @@ class FindingsTest {
 
     private static String run(String name, Map<String, Object> options) throws Exception {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
-        try {
-            run(name, options, text);
-        } catch (PulsarAdminException failed) {
-            // The result of a conflict is printed, and then reported as a failure.
-            assertThat(failed).hasMessageContaining("committed only in part");
-        }
+        run(name, options, text);
         return text.toString(UTF_8);
     }
 

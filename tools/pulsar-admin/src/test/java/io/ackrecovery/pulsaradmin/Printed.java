@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -32,6 +33,14 @@ public final class Printed {
         return text.toString(UTF_8);
     }
 
+    /** The report of {@code end-transaction}, followed by its error. */
+    public static String end(JsonNode report, Optional<String> decision, boolean confirmed) {
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        Output out = new Output(new PrintStream(text, true, UTF_8), false, COLUMNS);
+        new EndText(out, report, decision, confirmed).print().ifPresent(out::note);
+        return text.toString(UTF_8);
+    }
+
     public static void assertIsAsInFile(String name, String output) throws IOException {
         Path file = Path.of("src/test/resources/findings", name + ".txt");
         if (Boolean.getBoolean("findings.update")) {
@@ -44,7 +53,7 @@ public final class Printed {
         assertThat(output.lines().filter(line -> line.length() > COLUMNS))
                 .as("only commands are wider")
                 .allMatch(line -> line.matches(" +(\\w+: +)?(pulsar-admin|bin/|bookkeeper).*"));
-        assertThat(output.replaceAll("VERDICT .*|\\b(FILE|TOPIC|URL)\\b", ""))
+        assertThat(output.replaceAll("(VERDICT|TRANSACTION) .*|\\b(FILE|TOPIC|URL)\\b", ""))
                 .as("capitals")
                 .doesNotContainPattern("\\b[A-Z]{3,}\\b");
     }

@@ -55,22 +55,6 @@ class RequestsAtOnceTest {
     }
 
     @Test
-    void endTransactionAsksAllBrokersForThePreviewAndTheIncident() throws Exception {
-        String transaction = "POST brokers/%s/transactions/%%280%%2C1%%29/";
-        broker.together(3, "POST .*/preview")
-                .together(3, "GET .*/hanging")
-                .on("GET ruling?facts=", 200, "{\"advice\": {}}");
-        onEach("GET brokers/%s/hanging", "{}");
-        onEach(transaction + "search", "{\"done\": true}");
-        onEach(
-                transaction + "preview",
-                "{\"coordinator\": \"forgotten\", \"facts\": [], \"participants\": [{\"topic\": \"in-%s\", \"deleted\": true}]}");
-
-        assertThat(run("end-transaction", Map.of("--transaction", "(0,1)", "--search", true)))
-                .containsSubsequence("in-a", "in-b", "in-c", "Nothing was ended");
-    }
-
-    @Test
     void aListContinuesOnAllBrokers() throws Exception {
         broker.together(3, "GET brokers/./recoveries.*")
                 .on("GET recoveries?scope=brokers", 200, page("{\"a\": \"1\", \"b\": \"1\", \"c\": \"1\"}"));

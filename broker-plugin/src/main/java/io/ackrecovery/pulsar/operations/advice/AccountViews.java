@@ -20,6 +20,7 @@ public final class AccountViews {
                 origin.key(),
                 TermNames.of(origin.keyKind()),
                 origin.text(topic),
-                origin.keyText());
+                origin.keyText(),
+                !origin.hasTransactionId());
     }
 }

@@ -57,7 +57,7 @@ public final class AdviceViews {
         return Paragraph.of(advice.explanation(), paragraphs(advice.cautions()));
     }
 
-    private static List<Paragraph> paragraphs(List<Caution> cautions) {
+    public static List<Paragraph> paragraphs(List<Caution> cautions) {
         return cautions.stream()
                 .map(caution -> Paragraph.caution(caution.line(), caution.lasts()))
                 .toList();

@@ -7,6 +7,7 @@ import io.ackrecovery.admin.internal.ClusterDiagnosis;
 import io.ackrecovery.operations.advice.Advice;
 import io.ackrecovery.operations.advice.BookieAdvice;
 import io.ackrecovery.operations.bookies.EmptiedBookies;
+import io.ackrecovery.pulsar.operations.advice.OneAnswer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -34,7 +35,7 @@ record ClusterExplainer(ClusterFacts seen, long now) {
         }
         return new ClusterDiagnosis(
                 Draft.time(now),
-                findings,
+                OneAnswer.in(findings),
                 checked(),
                 omitted.stream().map(clause -> "Not examined: " + clause + ".").toList());
     }

@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.operations.diagnose;
 import io.ackrecovery.admin.diagnose.Diagnosis;
 import io.ackrecovery.operations.advice.Advice;
 import io.ackrecovery.operations.advice.BookieAdvice;
+import io.ackrecovery.pulsar.operations.advice.OneAnswer;
 import io.ackrecovery.pulsar.operations.diagnose.TopicDamage.Kind;
 import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.State;
 import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.Subscription;
@@ -72,7 +73,12 @@ record Explainer(Observations seen, long now, Duration heldBackAfter) {
         List<Diagnosis.Finding> findings = new ArrayList<>();
         listed.forEach(draft -> findings.add(draft.checkedAgainst(bookies).finish(seen.topic(), now, printed, repair)));
         return new Diagnosis(
-                seen.topic(), seen.subscription(), Draft.time(now), findings, new Coverage(seen).checked(), incomplete);
+                seen.topic(),
+                seen.subscription(),
+                Draft.time(now),
+                OneAnswer.in(findings),
+                new Coverage(seen).checked(),
+                incomplete);
     }
 
     private Advice.Step repair(List<Draft> drafts, ClusterFacts cluster) {

@@ -182,9 +182,9 @@ record LocalSummary(
 
     static List<String> lastingCautions(HangingReport report, CleanUp cleanUp) {
         return report.transactions().stream()
-                .map(HangingReport.Hanging::facts)
+                .map(hanging -> Requests.facts(hanging.facts(), hanging.hints()))
                 .distinct()
-                .flatMap(facts -> EndAdvice.of(Ruling.of(Requests.facts(facts), cleanUp)).cautions().stream())
+                .flatMap(facts -> EndAdvice.of(Ruling.of(facts, cleanUp)).cautions().stream())
                 .filter(Caution::lasts)
                 .distinct()
                 .sorted()

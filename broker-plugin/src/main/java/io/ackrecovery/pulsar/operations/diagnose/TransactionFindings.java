@@ -107,8 +107,20 @@ record TransactionFindings(Observations seen, long now, Duration heldBackAfter) 
             } else if (!facts.contains(isMessage ? Fact.MESSAGES_LATE : Fact.ACKS_LATE)) {
                 facts.add(isMessage ? Fact.MESSAGES_OPEN : Fact.ACKS_OPEN);
             }
+            if (isMessage) {
+                facts.add(Fact.ofTopic(hold.inDoubt()));
+            }
+        }
+        if (lacksId(transaction)) {
+            facts.add(Fact.MESSAGES_WITHOUT_ID);
         }
         return Ruling.of(facts, cleanUp);
+    }
+
+    private static boolean lacksId(Transaction transaction) {
+        return transaction.holds().stream()
+                .flatMap(hold -> Stream.ofNullable(hold.firstMessage()))
+                .anyMatch(FirstMessage::lacksId);
     }
 
     private Draft running(Transaction transaction) {
@@ -125,7 +137,7 @@ record TransactionFindings(Observations seen, long now, Duration heldBackAfter) 
                 timesOutAt);
         return isYoung(transaction)
                 ? draft.step(Advice.forYoungTransaction(Draft.span(heldBackAfter.toMillis())))
-                : draft.detail(Advice.BEFORE_ABORT)
+                : draft.detail(Advice.beforeAbort(lacksId(transaction)))
                         .step(Advice.toAbort(transaction.known().id()));
     }
 

@@ -1,7 +1,11 @@
 package io.ackrecovery.pulsar.operations.hanging;
 
+import io.ackrecovery.admin.brokers.Brokers;
 import io.ackrecovery.admin.hanging.AdvisedRuling;
+import io.ackrecovery.admin.hanging.EndCommand;
 import io.ackrecovery.admin.hanging.EndPreview;
+import io.ackrecovery.admin.hanging.EndReport;
+import io.ackrecovery.admin.hanging.EndStep;
 import io.ackrecovery.admin.hanging.HangingMetrics;
 import io.ackrecovery.admin.hanging.HangingReport;
 import io.ackrecovery.admin.hanging.HangingTransactions;
@@ -11,7 +15,6 @@ import io.ackrecovery.admin.hanging.SearchProgress;
 import io.ackrecovery.admin.hanging.TransactionRequest;
 import io.ackrecovery.admin.recoveries.Caller;
 import io.ackrecovery.admin.recoveries.Refusal;
-import io.ackrecovery.operations.hanging.Fact;
 import io.ackrecovery.operations.hanging.Ruling;
 import io.ackrecovery.pulsar.brokers.BrokerDirectory;
 import io.ackrecovery.pulsar.brokers.WebLink;
@@ -19,6 +22,7 @@ import io.ackrecovery.pulsar.compat.InstalledServlet;
 import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.logs.TransactionDoubts;
 import io.ackrecovery.pulsar.metadata.OwnNodes;
+import io.ackrecovery.pulsar.operations.advice.RulingViews;
 import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorLoader;
 import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
 import io.ackrecovery.pulsar.operations.hanging.access.LoadedParticipant;
@@ -31,19 +35,18 @@ import io.ackrecovery.pulsar.operations.hanging.check.AbsentCoordinators;
 import io.ackrecovery.pulsar.operations.hanging.check.BrokerCheck;
 import io.ackrecovery.pulsar.operations.hanging.check.LongTransactions;
 import io.ackrecovery.pulsar.operations.hanging.check.OnDemandCheck;
-import io.ackrecovery.pulsar.operations.hanging.ending.Ending;
 import io.ackrecovery.pulsar.operations.hanging.ending.InDoubtCommands;
+import io.ackrecovery.pulsar.operations.hanging.ending.LocalEnds;
 import io.ackrecovery.pulsar.operations.hanging.evidence.EvidenceSearch;
-import io.ackrecovery.pulsar.operations.hanging.evidence.Examination;
 import io.ackrecovery.pulsar.operations.hanging.evidence.FirstMessages;
 import io.ackrecovery.pulsar.operations.hanging.evidence.FullSearches;
-import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionEvidence;
 import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionLookup;
+import io.ackrecovery.pulsar.operations.hanging.run.EndRuns;
+import io.ackrecovery.pulsar.operations.hanging.run.OwnBroker;
 import io.ackrecovery.pulsar.runtime.Clocks;
 import io.ackrecovery.pulsar.runtime.HangingSettings;
 import io.ackrecovery.pulsar.transactions.CleanUps;
 import io.ackrecovery.pulsar.transactions.StoredDecisions;
-import io.ackrecovery.pulsar.transactions.TxnIds;
 import io.ackrecovery.store.internal.Decision;
 import io.ackrecovery.store.preview.LossBook;
 import io.ackrecovery.store.record.TxnId;
@@ -103,6 +106,8 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
     private final BrokerCheck check;
     private final AbsentCoordinators absent;
     private final OnDemandCheck onDemand;
+    private final LocalEnds ends;
+    private final EndRuns runs;
     private final BrokerDirectory directory;
     private final List<ObservableDoubleGauge> gauges = new CopyOnWriteArrayList<>();
     private volatile HangingReport report = HangingReport.EMPTY;
@@ -128,6 +133,7 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
      * @param doubts knows the transactions that a skip has left in doubt
      * @param recovering the logs whose recovery in this broker has not finished
      * @param apiBase the path of the admin API in every broker
+     * @param maxBodyBytes what that API accepts
      */
     public BrokerTransactions(
             PulsarService broker,
@@ -137,6 +143,7 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
             Supplier<Stream<String>> recovering,
             WebLink link,
             String apiBase,
+            int maxBodyBytes,
             Predicate<Caller> usesTls) {
         this.broker = broker;
         this.settings = settings;
@@ -166,6 +173,10 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
                 InstalledServlet.noteIfMissing(broker));
         absent = new AbsentCoordinators(coordinators, search, recovering);
         onDemand = new OnDemandCheck(check, coordinators, absent, search, clocks);
+        ends = new LocalEnds(coordinators, search, searches, firstMessages, clocks, this::onAttempted);
+        runs = new EndRuns(
+                new OwnBroker(ends, thread, settings.commandTimeout(), maxBodyBytes),
+                task -> newThread(task, "ack-recovery-end"));
         directory = new BrokerDirectory(broker.getLocalMetadataStore());
     }
 
@@ -338,39 +349,19 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
     @Override
     public CompletionStage<Void> loadCoordinator(String transaction, boolean forCommit) {
         TxnID id = Requests.transaction(transaction);
-        return command(() -> load(id, forCommit));
+        return command(() -> ends.loadCoordinator(id, forCommit));
     }
 
     /** Loads a coordinator on its owner, unless it is loaded. */
     public CompletionStage<Void> requireLoaded(long coordinator) {
-        return command(() -> coordinators.requireLoaded(coordinator, () -> CompletableFuture.completedFuture(null)));
-    }
-
-    private CompletableFuture<Void> load(TxnID id, boolean forCommit) {
-        return coordinators.requireLoaded(
-                id.getMostSigBits(),
-                () -> forCommit ? refuseIfLoadAborts(id) : CompletableFuture.completedFuture(null));
-    }
-
-    private CompletableFuture<Void> refuseIfLoadAborts(TxnID id) {
-        return search.participants()
-                .unloaded()
-                .wouldTimeOut(TxnIds.fromPulsar(id))
-                .thenAccept(wouldTimeOut -> {
-                    if (wouldTimeOut) {
-                        throw new Refusal(
-                                409,
-                                "cannot commit transaction " + id + ": it is open in a coordinator that is not loaded,"
-                                        + " and that aborts it after its timeout; only its client can commit it");
-                    }
-                });
+        return command(() -> ends.loadCoordinator(coordinator, List.of()));
     }
 
     @Override
     public CompletionStage<EndPreview> preview(String transaction, List<String> topics) {
         TxnID id = Requests.transaction(transaction);
         List<String> names = Requests.topics(topics);
-        return command(() -> examine(id, names).thenCompose(this::describe));
+        return command(() -> ends.preview(id, names));
     }
 
     @Override
@@ -383,44 +374,32 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
     public CompletionStage<EndPreview> end(String transaction, TransactionRequest received, boolean commit) {
         TxnID id = Requests.transaction(transaction);
         TransactionRequest request = Requests.withFullNames(received);
-        Set<Fact> given = Requests.facts(request.facts());
-        Decision decision = commit ? Decision.COMMIT : Decision.ABORT;
-        return command(() -> load(id, commit)
-                .thenCompose(loaded -> examine(id, request.topics()))
-                .thenCompose(found -> given.isEmpty()
-                        ? searchIfNeeded(found, request, decision)
-                        : CompletableFuture.completedFuture(found.and(given)))
-                .thenCompose(found -> end(found, request, decision)));
+        return command(() -> ends.end(id, request, commit ? Decision.COMMIT : Decision.ABORT));
     }
 
-    /** The facts are optional in a request. Without them, this broker runs the search that would allow the end. */
-    private CompletableFuture<Examination> searchIfNeeded(
-            Examination found, TransactionRequest request, Decision decision) {
-        Predicate<TransactionEvidence> allows =
-                evidence -> evidence.ruling().end(decision).refusal().isEmpty();
-        if (allows.test(found.evidence()) || !allows.test(found.evidence().and(Set.of(Fact.SEARCHED_ALL)))) {
-            return CompletableFuture.completedFuture(found);
+    @Override
+    public CompletionStage<List<EndStep.Result>> steps(List<EndStep> steps) {
+        return command(() -> ends.run(steps));
+    }
+
+    @Override
+    public CompletionStage<EndReport> start(EndCommand command, String caller, Brokers brokers) {
+        requireSupport();
+        return runs.start(command, caller, brokers);
+    }
+
+    @Override
+    public CompletionStage<EndReport> progress(String id) {
+        return runs.progress(id);
+    }
+
+    private void onAttempted(TxnID transaction, boolean hasFailed, boolean messagesOnly) {
+        check.onEnded(transaction);
+        if (hasFailed) {
+            lastLook = null;
+        } else if (!messagesOnly) {
+            unlist(transaction.toString());
         }
-        return searches.progress(TxnIds.fromPulsar(found.transaction()), Set.of(), settings.timeout())
-                .thenCompose(searched -> examine(found.transaction(), request.topics())
-                        .thenApply(again -> again.and(Requests.facts(searched))));
-    }
-
-    private CompletableFuture<EndPreview> end(Examination found, TransactionRequest request, Decision decision) {
-        CompletableFuture<EndPreview> before = describe(found);
-        return new Ending(found, request, decision, coordinators, search)
-                .run(clocks.wall())
-                .whenCompleteAsync(
-                        (ended, failure) -> {
-                            check.onEnded(found.transaction());
-                            if (failure != null) {
-                                lastLook = null;
-                            } else if (!request.messagesOnly()) {
-                                unlist(found.transaction().toString());
-                            }
-                        },
-                        thread)
-                .thenCompose(ended -> before);
     }
 
     private void unlist(String transaction) {
@@ -429,29 +408,14 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
         lastLook = look == null ? null : new Look(look.report().without(transaction), look.expiresAt());
     }
 
-    private CompletableFuture<Examination> examine(TxnID id, List<String> topics) {
-        return Examination.of(id, topics, coordinators, search, clocks.wall()).thenApply(found -> {
-            if (found.evidence().facts().contains(Fact.RUNNING)) {
-                throw new Refusal(
-                        409,
-                        "transaction " + id + ": " + found.evidence().ruling().reason());
-            }
-            return found;
-        });
-    }
-
-    private CompletableFuture<EndPreview> describe(Examination found) {
-        EndPreview preview = found.preview(
-                broker(), coordinators.local().containsKey(found.transaction().getMostSigBits()));
-        return firstMessages
-                .of(found.transaction(), found.holders())
-                .thenApply(first -> first.map(preview::with).orElse(preview));
-    }
-
-    private <T> CompletionStage<T> command(Supplier<CompletableFuture<T>> steps) {
+    private static void requireSupport() {
         if (!StockInternals.showsOpenTransactions()) {
             throw new Refusal(409, UNSUPPORTED);
         }
+    }
+
+    private <T> CompletionStage<T> command(Supplier<CompletableFuture<T>> steps) {
+        requireSupport();
         return CompletableFuture.completedFuture(steps)
                 .thenComposeAsync(Supplier::get, thread)
                 .exceptionally(Requests::refuse);
@@ -464,6 +428,7 @@ public final class BrokerTransactions implements HangingTransactions, AdvisedRul
 
     @Override
     public void close() {
+        runs.close();
         thread.shutdownNow();
         search.locks().close();
         coordinators.loader().close();

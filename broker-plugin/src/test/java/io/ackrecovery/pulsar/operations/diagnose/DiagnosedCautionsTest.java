@@ -75,11 +75,13 @@ class DiagnosedCautionsTest {
                 List.of(),
                 List.of(),
                 List.of(facts.split(" ", -1)),
+                List.of(),
                 "",
                 "undecided",
                 List.of(),
                 new HangingReport.CommandParts(List.of(), List.of(), false, false, false, List.of()),
-                false);
+                false,
+                null);
         BrokerFacts.Transactions transactions = new BrokerFacts.Transactions(
                 2,
                 true,
@@ -145,7 +147,15 @@ class DiagnosedCautionsTest {
             holds.add(
                     facts.contains(Fact.ACKS_OPEN) || facts.contains(Fact.ACKS_LATE)
                             ? new Hold(id, TOPIC, "billing", null, 1, NOW, false, false)
-                            : new Hold(id, TOPIC, null, "52:" + index, 9, NOW, false, facts.contains(Fact.TERMINATED)));
+                            : new Hold(
+                                    id,
+                                    TOPIC,
+                                    null,
+                                    "52:" + index,
+                                    9,
+                                    NOW,
+                                    facts.contains(Fact.TOPIC_IN_DOUBT),
+                                    facts.contains(Fact.TERMINATED)));
         }
         sources.put(loaded(List.of(), holds));
         return print(sources.diagnose());

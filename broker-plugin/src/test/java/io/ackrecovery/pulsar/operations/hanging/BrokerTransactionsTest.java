@@ -58,7 +58,15 @@ class BrokerTransactionsTest {
         try (MockedStatic<Clocks> factory = mockStatic(Clocks.class)) {
             factory.when(() -> Clocks.of(any())).thenReturn(clocks);
             BrokerTransactions transactions = new BrokerTransactions(
-                    broker, settings, InstantSource.system(), mock(), Stream::empty, mock(), "/api", caller -> false);
+                    broker,
+                    settings,
+                    InstantSource.system(),
+                    mock(),
+                    Stream::empty,
+                    mock(),
+                    "/api",
+                    1024,
+                    caller -> false);
             transactions.start(false, List.of());
             return transactions;
         }

@@ -17,6 +17,8 @@ import io.ackrecovery.it.support.RecoveryResource;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.TransactionClient;
 import io.ackrecovery.lines.fixtures.TwoBrokers;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,7 +28,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.api.proto.MessageMetadata;
 import org.apache.pulsar.common.api.proto.TxnAction;
+import org.apache.pulsar.common.protocol.Commands;
 import org.apache.pulsar.transaction.coordinator.TransactionCoordinatorID;
 import org.apache.pulsar.transaction.coordinator.impl.MLTransactionMetadataStore;
 import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
@@ -154,10 +158,10 @@ class EndTransactionIT {
         assertThat(nearApi.send(first.getTxnID(), "commit", Map.of("facts", List.of("erased"))))
                 .startsWith("409")
                 .contains("--search", "--accept-loss");
-        shell.paste(command(nearApi, first.getTxnID(), 0).replace("--search", "--accept-loss"));
+        shell.paste(command(nearApi, first.getTxnID(), 0) + " --accept-loss");
         // The coordinator has lost the second one too, so it waits for an operator.
         passWithLowWaterMark(FAR + "later", second.getTxnID(), 1);
-        shell.paste(command(farApi, second.getTxnID(), 1).replace("--search", "--accept-loss"));
+        shell.paste(command(farApi, second.getTxnID(), 1) + " --accept-loss");
 
         assertThat(brokers.delivered(FAR + "later")).containsExactly(0, 1);
         assertThat(brokers.delivered(NEAR + "later")).containsExactly(1);
@@ -323,6 +327,38 @@ class EndTransactionIT {
         shell.paste(agreedCommand(transaction));
 
         assertThat(brokers.delivered(NEAR + "persistent")).containsExactly(1);
+    }
+
+    /** The Go client puts the id only into its request. */
+    @Test
+    void anAbortDoesNotPromiseToHideMessagesWithoutAnId() throws Exception {
+        String topic = NEAR + "without-id";
+        TxnID id = client.begin(HOUR).getTxnID();
+        client.subscribe(topic).close();
+        near.broker()
+                .getTransactionMetadataStoreService()
+                .addProducedPartitionToTxn(id, List.of(topic))
+                .get();
+        MessageMetadata metadata =
+                new MessageMetadata().setProducerName("go").setSequenceId(0).setPublishTime(1);
+        ByteBuf message =
+                Commands.serializeMetadataAndPayload(Commands.ChecksumType.Crc32c, metadata, Unpooled.copyInt(7));
+        near.loaded(topic)
+                .getTransactionBuffer()
+                .appendBufferToTxn(id, 0, message)
+                .get();
+        brokers.coordinators().update(id, TxnStatus.OPEN, TxnStatus.ABORTING);
+        String abort = command(nearApi, id, 0);
+
+        assertThat(List.of(
+                        "pulsar-admin ack-recovery find-hanging",
+                        "pulsar-admin ack-recovery diagnose " + topic,
+                        abort.replace(" --yes", ""),
+                        abort))
+                .allSatisfy(command -> assertThat(shell.paste(command))
+                        .contains("An abort cannot hide its messages")
+                        .doesNotContain("An abort hides"));
+        assertThat(brokers.delivered(topic)).containsExactly(7);
     }
 
     /** Its input is on the near broker, and its result on the far one. */

@@ -168,7 +168,7 @@ class HangingIT {
 
         assertThat(shell.pasteRefused(end + " --abort")).contains("the recorded decision is commit");
         near.client().produce(topic, 1, SEARCHED);
-        assertThat(shell.pasteRefused(end + " --abort")).contains("may have been committed in", "--search");
+        assertThat(shell.pasteRefused(end + " --abort")).contains("Searched ", "the recorded decision is commit");
         shell.paste(end + " --commit");
 
         assertThat(delivered(topic)).hasSize(1 + SEARCHED);

@@ -62,11 +62,11 @@ class MigrationIT {
             List<String> commits =
                     found.lines().filter(line -> line.contains(" --commit ")).toList();
             assertThat(commits).hasSize(2);
-            String abortAfterSearch = commits.get(0).replace("--commit --yes", "--abort --search");
+            String abortPreview = commits.get(0).replace("--commit --yes", "--abort");
             assertThat(List.of(
                             found,
                             shell.paste("pulsar-admin ack-recovery diagnose " + TOPIC),
-                            shell.paste(abortAfterSearch)))
+                            shell.paste(abortPreview)))
                     .allSatisfy(output -> assertThat(output.replaceAll("\\s+", " "))
                             .containsSubsequence(
                                     "migration",

@@ -54,7 +54,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * PrintedCommandsIT}.
  */
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
-@Tag("weekly")
+@Tag("version")
 class UnassignedIdsIT {
 
     private static final long SEED = Long.getLong("ackrecovery.it.ending.seed", 1);
@@ -99,21 +99,26 @@ class UnassignedIdsIT {
             Collections.shuffle(run, random);
         }
 
-        List<String> pasted = printedAborts(run.subList(0, ended.equals("any") ? 1 + random.nextInt(WORKERS) : 1));
-        for (String command : pasted) {
+        int first = ended.equals("any") ? 1 + random.nextInt(WORKERS) : 1;
+        List<String> pasted = printedAborts(run);
+        for (String command : pasted.subList(0, first)) {
             shell().paste(command);
         }
         // The first restart follows the jump directly, so that no client's record has stored the counter.
         restart(restartsAsStock);
         List<Integer> processed = process(WORKERS);
         restart(false);
+        // The plug-in keeps the other ids open, because their own Pulsar cluster may have committed them.
+        for (String command : pasted.subList(first, WORKERS)) {
+            shell().paste(command);
+        }
         processed.addAll(process(INPUTS - WORKERS));
 
         assertOneResultEach(processed);
         assertThat(pasted).noneMatch(command -> command.contains("--search"));
     }
 
-    /** Pulsar's low-water mark aborts the other ids while the operator is still pasting their commands. */
+    /** A low-water mark passes the other ids while the operator is still pasting their commands. */
     @Test
     void theApplicationMayGoOnBetweenTheCommands() throws Exception {
         List<TxnID> run = failOver(6);
@@ -153,6 +158,9 @@ class UnassignedIdsIT {
         assertThat(api.send(lowest, "commit", IN, OUT))
                 .startsWith("409")
                 .contains("an operator has decided to abort it");
+        for (TxnID id : run.subList(0, WORKERS - 1)) {
+            assertThat(api.send(id, "abort", IN, OUT)).startsWith("200");
+        }
         assertOneResultEach(process(INPUTS));
     }
 
@@ -182,9 +190,10 @@ class UnassignedIdsIT {
         String abort = commands.get(1).asText();
 
         assertThat(shell().pasteRefused(abort)).contains("Stop transactional clients", "recorded its commit");
-        assertThat(shell().pasteRefused(abort.replace(" --search", ""))).contains("add --search");
+        assertThat(abort).doesNotContain("--search");
         assertThat(shell().paste("pulsar-admin ack-recovery diagnose " + OUT).replaceAll("\\s+", " "))
-                .containsSubsequence("log was ever deleted", "end-transaction --transaction");
+                .containsSubsequence("Stop transactional clients", "end-transaction --transaction")
+                .doesNotContain("keep running");
 
         shell().paste(commands.get(0).asText());
         restart(false);
@@ -199,8 +208,9 @@ class UnassignedIdsIT {
         TransactionClient.abort(broker.client().begin());
         // Pulsar's default. A rollover would store the counter.
         store().getManagedLedger().getConfig().setMaxEntriesPerLedger(50_000);
-        TxnID foreign = failOver(1_000_000).get(0);
-        assertThat(new HangingResource(broker).send(foreign, "abort")).startsWith("200");
+        for (TxnID foreign : failOver(1_000_000)) {
+            assertThat(new HangingResource(broker).send(foreign, "abort")).startsWith("200");
+        }
         List<Integer> processed = process(WORKERS);
         long assigned = store().getCoordinatorStats().leastSigBits;
         Coordinators coordinators = Coordinators.of(broker.broker());

@@ -190,7 +190,7 @@ class LossPredictionsIT {
         OperatorShell shell = bookies.shell(folder);
         String[] costs = {"may belong to two transactions", "uncommitted", "would hide"};
 
-        assertThat(command).endsWith(" --commit --search");
+        assertThat(command).endsWith(" --commit");
         assertThat(List.of(
                         hanging.toString(),
                         shell.paste(TOOL + "find-hanging"),

@@ -1,6 +1,7 @@
 package io.ackrecovery.admin.hanging;
 
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** What one broker knows of a transaction before it is ended, as JSON; openapi.json explains the fields. */
@@ -18,9 +19,15 @@ public record EndPreview(
         List<String> obstacles,
         List<String> notes,
         List<String> facts,
+        List<String> hints,
         boolean ownsCoordinator,
         boolean coordinatorUnloaded,
         @Nullable FirstMessage firstMessage) {
+
+    /** A broker of 3.0 sends no hints. */
+    public EndPreview {
+        hints = Objects.requireNonNullElse(hints, List.of());
+    }
 
     public EndPreview with(FirstMessage first) {
         return new EndPreview(
@@ -37,6 +44,7 @@ public record EndPreview(
                 obstacles,
                 notes,
                 facts,
+                first.addTo(hints),
                 ownsCoordinator,
                 coordinatorUnloaded,
                 first);

@@ -1,5 +1,7 @@
 package io.ackrecovery.admin.hanging;
 
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +19,8 @@ public record FirstMessage(
         @Nullable String key,
         String keyKind,
         String text,
-        String keyText) {
+        String keyText,
+        boolean lacksId) {
 
     /** For a caller that may not consume from the topic, and for anything that is stored. */
     public FirstMessage withoutKey() {
@@ -30,7 +33,17 @@ public record FirstMessage(
                 null,
                 "withheld",
                 text,
-                "Its key needs the right to consume from that topic.");
+                "Its key needs the right to consume from that topic.",
+                lacksId);
+    }
+
+    /** The hints of its transaction, with the one that this message adds. */
+    public List<String> addTo(List<String> hints) {
+        return lacksId
+                ? Stream.concat(hints.stream(), Stream.of("messages_without_id"))
+                        .distinct()
+                        .toList()
+                : hints;
     }
 
     /** Keeps users' text out of logs. */

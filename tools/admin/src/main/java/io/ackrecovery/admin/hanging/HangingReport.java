@@ -1,6 +1,7 @@
 package io.ackrecovery.admin.hanging;
 
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +49,7 @@ public record HangingReport(
             List<Participant> participants,
             List<String> commands,
             List<String> facts,
+            List<String> hints,
             String reason,
             String outcome,
             List<String> warnings,
@@ -55,34 +57,9 @@ public record HangingReport(
             boolean pending,
             @Nullable FirstMessage firstMessage) {
 
-        /** As a check finds it, before any message is read. */
-        public Hanging(
-                String transaction,
-                String kind,
-                long ageInMillis,
-                @Nullable String decision,
-                List<Participant> participants,
-                List<String> commands,
-                List<String> facts,
-                String reason,
-                String outcome,
-                List<String> warnings,
-                CommandParts commandParts,
-                boolean pending) {
-            this(
-                    transaction,
-                    kind,
-                    ageInMillis,
-                    decision,
-                    participants,
-                    commands,
-                    facts,
-                    reason,
-                    outcome,
-                    warnings,
-                    commandParts,
-                    pending,
-                    null);
+        /** A broker of 3.0 sends no hints. */
+        public Hanging {
+            hints = Objects.requireNonNullElse(hints, List.of());
         }
 
         /** In milliseconds. Can be by a producer's clock, so it is only for people. */
@@ -99,6 +76,7 @@ public record HangingReport(
                     participants,
                     commands,
                     facts,
+                    first.addTo(hints),
                     reason,
                     outcome,
                     warnings,
@@ -117,6 +95,7 @@ public record HangingReport(
                     participants,
                     List.of(),
                     facts,
+                    hints,
                     "its logs have not been searched yet",
                     "undecided",
                     List.of(),

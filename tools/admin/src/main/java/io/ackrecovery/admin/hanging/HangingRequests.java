@@ -18,6 +18,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Endpoints for hanging transactions. As in Pulsar's own admin API, the parameter {@code broker} redirects a request.
@@ -66,14 +67,17 @@ public record HangingRequests(Optional<HangingTransactions> transactions) {
     }
 
     public CompletionStage<Answer> loadCoordinator(Request request, String transaction) {
-        String decision = Json.onlyField(request.body(), "decision");
-        if (!List.of("commit", "abort").contains(decision)) {
+        boolean commit = isCommit(Json.onlyField(request.body(), "decision"));
+        return onBroker(
+                request, here -> here.loadCoordinator(transaction, commit).thenApply(loaded -> Answer.state("loaded")));
+    }
+
+    /** Throws a {@link Refusal} unless the text names one of the two ends. */
+    public static boolean isCommit(@Nullable String decision) {
+        if (!"commit".equals(decision) && !"abort".equals(decision)) {
             throw new Refusal(400, "decision must be commit or abort");
         }
-        return onBroker(
-                request,
-                here -> here.loadCoordinator(transaction, decision.equals("commit"))
-                        .thenApply(loaded -> Answer.state("loaded")));
+        return "commit".equals(decision);
     }
 
     public CompletionStage<Answer> brokers(Request request) {
@@ -89,12 +93,12 @@ public record HangingRequests(Optional<HangingTransactions> transactions) {
 
     public CompletionStage<Answer> end(Request request, String transaction, boolean commit) {
         TransactionRequest body = parse(request);
-        return onBroker(
-                request,
-                here -> here.end(transaction, body, commit)
-                        .thenApply(ended -> Answer.ok(ended)
-                                .withNote((body.facts().isEmpty() ? "" : "facts: " + body.facts() + ", ")
-                                        + note(ended))));
+        return onBroker(request, here -> here.end(transaction, body, commit).thenApply(ended -> ended(body, ended)));
+    }
+
+    /** With its note for the audit log. */
+    public static Answer ended(TransactionRequest body, EndPreview ended) {
+        return Answer.ok(ended).withNote((body.facts().isEmpty() ? "" : "facts: " + body.facts() + ", ") + note(ended));
     }
 
     private static String note(EndPreview ended) {
@@ -106,7 +110,7 @@ public record HangingRequests(Optional<HangingTransactions> transactions) {
                         "", "participants: " + ended.participants().size(), ""));
     }
 
-    private HangingTransactions here() {
+    public HangingTransactions here() {
         return transactions.orElseThrow(() -> new Refusal(404, "only a broker serves this path"));
     }
 

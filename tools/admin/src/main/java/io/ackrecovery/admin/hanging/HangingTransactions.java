@@ -1,5 +1,6 @@
 package io.ackrecovery.admin.hanging;
 
+import io.ackrecovery.admin.brokers.Brokers;
 import io.ackrecovery.admin.recoveries.Caller;
 import io.ackrecovery.admin.recoveries.Refusal;
 import java.time.Duration;
@@ -74,6 +75,26 @@ public interface HangingTransactions {
      * @param forCommit whether to refuse if the load could abort this transaction
      */
     default CompletionStage<Void> loadCoordinator(String transaction, boolean forCommit) {
+        throw unsupported();
+    }
+
+    /** This broker's part of a command for many transactions. Returns a result for each step, in their order. */
+    default CompletionStage<List<EndStep.Result>> steps(List<EndStep> steps) {
+        throw unsupported();
+    }
+
+    /**
+     * Runs the command on all brokers, unless an equal one is running. A confirmed one goes on without its caller.
+     *
+     * @param caller the name of a client whose rights were checked
+     * @return the result, or after a short wait the progress
+     */
+    default CompletionStage<EndReport> start(EndCommand command, String caller, Brokers brokers) {
+        throw unsupported();
+    }
+
+    /** Answers like {@link #start}. */
+    default CompletionStage<EndReport> progress(String id) {
         throw unsupported();
     }
 

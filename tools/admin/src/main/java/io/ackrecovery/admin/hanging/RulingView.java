@@ -13,7 +13,9 @@ public record RulingView(
         End commit,
         End abort,
         List<String> evidence,
-        boolean idMayBeReused) {
+        boolean idMayBeReused,
+        boolean proven,
+        boolean stopsClients) {
 
     /** What one of the two commands would do. */
     public record End(@Nullable String refusal, String acknowledgements, String effect, boolean withheld) {}

@@ -9,4 +9,11 @@ import java.util.List;
  * @param messagesOnly whether to leave the subscriptions to a second request
  */
 public record TransactionRequest(
-        List<String> topics, List<Participant> unlisted, boolean giveUp, List<String> facts, boolean messagesOnly) {}
+        List<String> topics, List<Participant> unlisted, boolean giveUp, List<String> facts, boolean messagesOnly) {
+
+    public TransactionRequest {
+        topics = List.copyOf(topics);
+        unlisted = List.copyOf(unlisted);
+        facts = List.copyOf(facts);
+    }
+}

@@ -5,10 +5,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ackrecovery.admin.AdminContext;
 import io.ackrecovery.admin.brokers.GatheredRequests;
-import io.ackrecovery.admin.hanging.EndAccounts;
-import io.ackrecovery.admin.hanging.EndPreview;
-import io.ackrecovery.admin.hanging.HangingRequests;
-import io.ackrecovery.admin.history.Account;
 import io.ackrecovery.admin.history.EndRecords;
 import io.ackrecovery.admin.history.HistoryRecord;
 import io.ackrecovery.admin.history.StoredHistory;
@@ -27,14 +23,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Adds the {@link StoredHistory} to the events in memory, and stores the ends of hanging transactions. */
-record HistoryRequests(AdminContext node, HangingRequests hanging, PreviewedOrigins previewed) {
+/** Adds the {@link StoredHistory} to the events in memory. */
+record HistoryRequests(AdminContext node) {
 
     static final String EVENTS = "events";
     static final String PROBLEMS = "problems";
@@ -116,51 +110,5 @@ record HistoryRequests(AdminContext node, HangingRequests hanging, PreviewedOrig
 
     private static List<JsonNode> command(JsonNode event) {
         return List.of(event.path("at"), event.path("id"), event.path("event"));
-    }
-
-    CompletionStage<Answer> preview(Request request, String transaction) {
-        return whenShown(
-                hanging.preview(request, transaction),
-                shown -> Optional.ofNullable(EndAccounts.of(shown).origin())
-                        .ifPresent(origin -> previewed.add(
-                                shown.transaction(), origin, node.history().time())));
-    }
-
-    /** Ends a hanging transaction in this broker, and stores that. */
-    CompletionStage<Answer> end(Request request, String transaction, boolean commit) {
-        Instant sent = node.history().time();
-        return whenShown(hanging.end(request, transaction, commit), ended -> {
-            Optional<Account.Origin> origin = previewed.take(ended.transaction(), sent);
-            if (origin.isPresent() || EndAccounts.hasPart(ended)) {
-                Account account = account(request, ended, commit);
-                HistoryRecord record = HistoryRecord.of(
-                                sent,
-                                commit ? "commit" : "abort",
-                                node.name(),
-                                request.caller().name(),
-                                ended.transaction(),
-                                ended.transaction())
-                        .with(origin.map(account::with).orElse(account));
-                node.history().stored().ifPresent(stored -> stored.put(record));
-            }
-        });
-    }
-
-    private Account account(Request request, EndPreview ended, boolean commit) {
-        return commit && !Json.object(request.body()).path("messagesOnly").asBoolean()
-                ? EndAccounts.ofCommit(
-                        ended, hanging.transactions().orElseThrow().rule(ended.facts()))
-                : EndAccounts.of(ended);
-    }
-
-    /** Returns the same answer, also if {@code then} throws. */
-    private static CompletionStage<Answer> whenShown(CompletionStage<Answer> answer, Consumer<EndPreview> then) {
-        return answer.thenAccept(given -> {
-                    if (given.status() == 200) {
-                        Json.read(Json.tree(given.body()), EndPreview.class).ifPresent(then);
-                    }
-                })
-                .handle((done, failure) -> answer)
-                .thenCompose(Function.identity());
     }
 }

@@ -9,6 +9,7 @@ import io.ackrecovery.admin.brokers.Brokers;
 import io.ackrecovery.admin.brokers.GatheredRequests;
 import io.ackrecovery.admin.diagnose.Diagnoses;
 import io.ackrecovery.admin.diagnose.DiagnosisRequests;
+import io.ackrecovery.admin.hanging.EndRequests;
 import io.ackrecovery.admin.hanging.HangingRequests;
 import io.ackrecovery.admin.http.Route.Endpoint;
 import io.ackrecovery.admin.internal.Repairs;
@@ -33,6 +34,7 @@ import java.util.function.Supplier;
 /** All routes of the server; openapi.json describes them. */
 final class Routes {
     private static final String TRANSACTIONS = "api/v1/transactions/";
+    private static final String ENDS = "api/v1/ends";
     private static final String LOOK = "api/v1/hanging/now";
     private static final String UNLOAD = "api/v1/repair/unload";
     private static final String DIAGNOSIS = "api/v1/diagnosis";
@@ -74,7 +76,8 @@ final class Routes {
             entry("assets/incident.css", Content.CSS),
             entry("assets/actions.js", Content.SCRIPT),
             entry("assets/decision.js", Content.SCRIPT),
-            entry("assets/ending.js", Content.SCRIPT),
+            entry("assets/report.js", Content.SCRIPT),
+            entry("assets/ends.js", Content.SCRIPT),
             entry("assets/health.js", Content.SCRIPT),
             entry("assets/reach.js", Content.SCRIPT),
             entry("assets/repair.js", Content.SCRIPT),
@@ -110,7 +113,7 @@ final class Routes {
         routes.add(read("api/v1/recoveries/{id}", only(recoveries, Type.find)).forTenants(TenantReads::recovery));
         routes.add(read("api/v1/recoveries/{id}/preview", only(recoveries, Type.preview))
                 .forTenants(TenantReads::preview));
-        HistoryRequests history = new HistoryRequests(operations, hanging, new PreviewedOrigins());
+        HistoryRequests history = new HistoryRequests(operations);
         Endpoint inMemory = scoped(all, GatheredRequests::history, request -> done(recoveries.history(request)));
         routes.add(read("api/v1/history", (request, none) -> history.answer(request, inMemory))
                 .forTenants(TenantHistory::answer));
@@ -135,11 +138,16 @@ final class Routes {
         routes.add(read(LOOK, (request, none) -> hanging.look(request)));
         routes.add(read("api/v1/ruling", (request, none) -> hanging.rule(request)));
         routes.add(read("api/v1/brokers", (request, none) -> hanging.brokers(request)));
-        routes.add(command(TRANSACTIONS + "{id}/preview", history::preview));
+        EndRequests everywhere = new EndRequests(hanging, brokers);
+        routes.add(command(ENDS, (request, none) -> everywhere.start(request)));
+        routes.add(read(ENDS + "/{id}", everywhere::progress));
+        RecordedEnds ends = new RecordedEnds(operations, hanging, new PreviewedOrigins());
+        routes.add(command(TRANSACTIONS + "steps", (request, none) -> ends.steps(request)));
+        routes.add(command(TRANSACTIONS + "{id}/preview", ends::preview));
         routes.add(command(TRANSACTIONS + "{id}/search", hanging::search));
         routes.add(command(TRANSACTIONS + "{id}/load-coordinator", hanging::loadCoordinator));
-        routes.add(command(TRANSACTIONS + "{id}/commit", (request, id) -> history.end(request, id, true)));
-        routes.add(command(TRANSACTIONS + "{id}/abort", (request, id) -> history.end(request, id, false)));
+        routes.add(command(TRANSACTIONS + "{id}/commit", (request, id) -> ends.end(request, id, true)));
+        routes.add(command(TRANSACTIONS + "{id}/abort", (request, id) -> ends.end(request, id, false)));
         DiagnosisRequests diagnosis = new DiagnosisRequests(diagnoses, brokers);
         routes.add(
                 read(DIAGNOSIS, (request, none) -> diagnosis.diagnose(request)).forTenants(TenantReads::diagnosis));
@@ -180,6 +188,7 @@ final class Routes {
 
     static boolean examinesTransactions(String path) {
         return path.startsWith(TRANSACTIONS)
+                || path.startsWith(ENDS)
                 || path.equals(LOOK)
                 || path.equals(UNLOAD)
                 || path.equals(DIAGNOSIS)

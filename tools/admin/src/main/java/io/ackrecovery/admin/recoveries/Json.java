@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
@@ -15,6 +16,7 @@ public final class Json {
     private static final JsonMapper MAPPER = JsonMapper.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
             .build();
 
     private static final JsonMapper LENIENT = JsonMapper.builder()
@@ -70,6 +72,19 @@ public final class Json {
             throw new Refusal(400, "the body must be a JSON object with exactly one field, the string " + name);
         }
         return field.textValue();
+    }
+
+    /** Parses an object that may have only the fields of this record, with their types. */
+    public static <T> T body(byte[] body, Class<T> type) {
+        JsonNode object = object(body);
+        try {
+            if (object.isObject()) {
+                return MAPPER.treeToValue(object, type);
+            }
+        } catch (JsonProcessingException malformed) {
+            // Jackson's message would repeat the client's text.
+        }
+        throw new Refusal(400, "the body must be a JSON object with the fields and types that openapi.json lists");
     }
 
     public static JsonNode object(byte[] body) {

@@ -43,7 +43,7 @@ class MessageKeysTest {
         List<Map<String, FirstMessage>> findings = TOPICS.stream()
                 .map(topic -> Map.of(
                         "firstMessage",
-                        new FirstMessage(topic, "1:0", "p", "", 0, "key-" + topic, "text", "", "key-" + topic)))
+                        new FirstMessage(topic, "1:0", "p", "", 0, "key-" + topic, "text", "", "key-" + topic, false)))
                 .toList();
 
         Object body = MessageKeys.forCaller(new Consumer(), Answer.ok(Map.of("transactions", findings)))

@@ -119,7 +119,7 @@ class AdminServletTest {
         "401, POST, /api/v1/recoveries/a/retry, 0",
         "404, GET, /nothing, 0",
         "405, PUT, /health, 0",
-        "413, POST, /health, 8193",
+        "413, POST, /health, 65537",
         "413, POST, /health, 99999999999"
     })
     void refusesInvalidRequest(int status, String method, String path, long length) throws IOException {
@@ -133,7 +133,7 @@ class AdminServletTest {
     @Test
     void refusesTooLongBodyOfUnknownLength() throws IOException {
         String chunks = "POST /base/health HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n"
-                + "400\r\n%s\r\n".formatted("b".repeat(1024)).repeat(9);
+                + "400\r\n%s\r\n".formatted("b".repeat(1024)).repeat(65);
         assertThat(RawClient.exchange(served.address(), chunks))
                 .startsWith("HTTP/1.1 413 ")
                 .contains("max-body-bytes");

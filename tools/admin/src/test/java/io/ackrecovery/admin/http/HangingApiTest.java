@@ -8,7 +8,9 @@ import io.ackrecovery.admin.Settings;
 import io.ackrecovery.admin.TestNode;
 import io.ackrecovery.admin.TestRequests;
 import io.ackrecovery.admin.hanging.AdvisedRuling;
+import io.ackrecovery.admin.hanging.EndCommand;
 import io.ackrecovery.admin.hanging.EndPreview;
+import io.ackrecovery.admin.hanging.EndReport;
 import io.ackrecovery.admin.hanging.HangingReport;
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.admin.hanging.RulingView;
@@ -37,12 +39,19 @@ class HangingApiTest {
         Description.assertHasFieldsOf("EndPreview", EndPreview.class);
         assertThat(Description.fields("Ruling"))
                 .containsExactlyInAnyOrderElementsOf(() -> Json.tree(new AdvisedRuling(
-                                new RulingView("undecided", null, "", null, false, null, null, List.of(), false), null))
+                                new RulingView(
+                                        "undecided", null, "", null, false, null, null, List.of(), false, false, false),
+                                null))
                         .fieldNames());
         Description.assertHasFieldsOf("Advice", AdvisedRuling.Advice.class);
         Description.assertHasFieldsOf("AdviceEnd", AdvisedRuling.End.class);
         Description.assertHasFieldsOf("RulingEnd", RulingView.End.class);
         Description.assertHasFieldsOf("SearchProgress", SearchProgress.class);
+        Description.assertHasFieldsOf("EndCommand", EndCommand.class);
+        Description.assertHasFieldsOf("EndReport", EndReport.class);
+        Description.assertHasFieldsOf("EndRow", EndReport.Row.class);
+        Description.assertHasFieldsOf("EndDetail", EndReport.Detail.class);
+        Description.assertHasFieldsOf("EndChoice", EndReport.Choice.class);
     }
 
     @Test
@@ -72,6 +81,38 @@ class HangingApiTest {
             })
     void refusesAMalformedBody(String body) {
         assertThat(answer(TestRequests.post(ABORT, body)).status()).isEqualTo(400);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "[]",
+                "{}",
+                "{'transactions': '(0,1)'}",
+                "{'transactions': [null]}",
+                "{'transactions': ['(0,1)'], 'allDecided': true}",
+                "{'transactions': ['(0,1)'], 'confirmed': true}",
+                "{'transactions': ['(0,1)'], 'loadCoordinator': true}",
+                "{'transactions': ['(0,1)'], 'decision': 'end'}",
+                "{'allDecided': true, 'confirmed': 1}",
+                "{'allDecided': true, 'confirmed': 'true'}",
+                "{'allDecided': true, 'decision': 'abort'}",
+                "{'allDecided': true, 'acceptLoss': true}",
+                "{'allDecided': true, 'topics': ['a']}",
+                "{'allDecided': true, 'yes': true}"
+            })
+    void refusesAMalformedCommandForAllBrokers(String body) {
+        assertThat(answer(TestRequests.post("api/v1/ends", body.replace('\'', '"')))
+                        .status())
+                .isEqualTo(400);
+    }
+
+    @Test
+    void aNodeEndsNothingOnBrokers() {
+        assertThat(answer(TestRequests.post("api/v1/ends", "{\"allDecided\": true}"))
+                        .text())
+                .isEqualTo("404 only a broker serves this path");
     }
 
     private Answer answer(Request request) {

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  * @param logged the transaction in its coordinator's log; empty if that log does not have it
  * @param ofOperator the decision that a command has stored
  * @param scalable what a scalable coordinator has recorded under the id
+ * @param isKept whether the id is one of the {@code KeptIds}
  */
 record Finding(
         TxnId id,
@@ -33,14 +34,13 @@ record Finding(
         Map<ParticipantId, ParticipantState> participants,
         Optional<Decision> ofOperator,
         Set<Fact> scalable,
-        Absence absence) {
+        Absence absence,
+        boolean isKept) {
 
     /** Why a coordinator does not have a transaction. */
     enum Absence {
         FORGOTTEN,
         ERASED,
-        /** Erased, and the coordinator has stored that. */
-        KEPT_OPEN,
         NEVER_ASSIGNED,
         NO_COORDINATOR
     }
@@ -96,10 +96,10 @@ record Finding(
                 .orElse(
                         switch (absence) {
                             case FORGOTTEN -> Fact.FORGOTTEN;
-                            case ERASED, KEPT_OPEN -> Fact.ERASED;
+                            case ERASED -> Fact.ERASED;
                             case NEVER_ASSIGNED, NO_COORDINATOR -> Fact.NEVER_ASSIGNED;
                         }));
-        if (logged.isEmpty() && absence == Absence.KEPT_OPEN) {
+        if (logged.isEmpty() && isKept) {
             facts.add(Fact.KEPT_OPEN);
         }
         if (absence == Absence.NO_COORDINATOR) {
@@ -111,7 +111,7 @@ record Finding(
             facts.add(Fact.IN_DOUBT);
         }
         facts.addAll(scalable);
-        if ((logged.isEmpty() && (absence == Absence.ERASED || absence == Absence.KEPT_OPEN))
+        if ((logged.isEmpty() && absence == Absence.ERASED)
                 || participants.values().stream().anyMatch(state -> state instanceof Read read && read.hasGap())) {
             facts.add(Fact.ENTRIES_LOST);
         }
@@ -121,6 +121,9 @@ record Finding(
                         participant.subscription() == null
                                 ? read.of(id).inTopic(read.isTerminated())
                                 : read.of(id).inSubscription());
+                if (participant.subscription() == null && read.holds().containsKey(id)) {
+                    facts.add(Fact.ofTopic(read.inDoubt().contains(id)));
+                }
                 if (read.isTerminated() && logged.isPresent()) {
                     facts.add(Fact.TERMINATED);
                 }

@@ -104,7 +104,7 @@ public record HangingTransaction(
                 participants,
                 ruling.decision().orElse(null),
                 commands(id, kind, participants, ruling),
-                Fact.names(facts));
+                facts.stream().sorted().map(Fact::toString).toList());
     }
 
     private static List<String> commands(

@@ -81,7 +81,9 @@ final class Look {
                         states,
                         decisions,
                         scalable.getOrDefault(candidate.id(), Set.of()),
-                        absence(candidate.id(), counters)))
+                        absence(candidate.id(), counters),
+                        kept.getOrDefault(candidate.id().mostBits(), KeptIds.NONE)
+                                .contains(candidate.id().leastBits())))
                 .filter(Finding::remains)
                 .toList();
     }
@@ -96,10 +98,7 @@ final class Look {
         TransactionCounter counter = counters.get(id.mostBits());
         return switch (counter == null ? Fact.FORGOTTEN : Fact.ofAbsent(id.leastBits(), counter)) {
             case NEVER_ASSIGNED -> Finding.Absence.NEVER_ASSIGNED;
-            case ERASED ->
-                kept.getOrDefault(id.mostBits(), KeptIds.NONE).contains(id.leastBits())
-                        ? Finding.Absence.KEPT_OPEN
-                        : Finding.Absence.ERASED;
+            case ERASED -> Finding.Absence.ERASED;
             default -> Finding.Absence.FORGOTTEN;
         };
     }
@@ -137,10 +136,12 @@ final class Look {
                 Map<ParticipantId, ParticipantState> states,
                 Map<TxnId, Decision> decisions,
                 Set<Fact> scalable,
-                Finding.Absence absence) {
+                Finding.Absence absence,
+                boolean isKept) {
             Map<ParticipantId, ParticipantState> own = new TreeMap<>();
             participants.forEach(participant -> own.put(participant, Objects.requireNonNull(states.get(participant))));
-            return new Finding(id, kind, logged, own, Optional.ofNullable(decisions.get(id)), scalable, absence);
+            return new Finding(
+                    id, kind, logged, own, Optional.ofNullable(decisions.get(id)), scalable, absence, isKept);
         }
     }
 

@@ -14,8 +14,16 @@ import java.util.Set;
 /** What one comparison of the logs has found in a topic or subscription. */
 sealed interface ParticipantState {
 
-    /** @param markers the commits and aborts in the log; a transaction still holds what it has written after its end */
-    record Read(Map<TxnId, Hold> holds, Map<TxnId, Set<Decision>> markers, boolean isTerminated, boolean hasGap)
+    /**
+     * @param markers the commits and aborts in the log; a transaction still holds what it has written after its end
+     * @param inDoubt the transactions that skipped entries of a topic may have ended
+     */
+    record Read(
+            Map<TxnId, Hold> holds,
+            Map<TxnId, Set<Decision>> markers,
+            boolean isTerminated,
+            boolean hasGap,
+            Set<TxnId> inDoubt)
             implements ParticipantState {
 
         Trace of(TxnId transaction) {

@@ -108,7 +108,7 @@ final class SubscriptionReading implements PendingAckTarget {
                                 ledger.flatMap(LedgerFacts::closed)));
             }
         }
-        return new ParticipantState.Read(holds, traces.markers(), false, traces.hasGap());
+        return new ParticipantState.Read(holds, traces.markers(), false, traces.hasGap(), Set.of());
     }
 
     private static String text(String first, int entries) {

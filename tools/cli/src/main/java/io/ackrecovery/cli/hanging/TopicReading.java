@@ -107,6 +107,7 @@ final class TopicReading {
                 holds,
                 traces.markers(),
                 isTerminated,
-                traces.hasGap() || !transactions.gaps().isEmpty());
+                traces.hasGap() || !transactions.gaps().isEmpty(),
+                transactions.inDoubt());
     }
 }

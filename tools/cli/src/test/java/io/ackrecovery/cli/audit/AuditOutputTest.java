@@ -153,7 +153,7 @@ class AuditOutputTest {
                                 null)),
                         null,
                         Ruling.of(facts).commands(id, List.of(TOPIC), false),
-                        Fact.names(facts)))
+                        facts.stream().sorted().map(Fact::toString).toList()))
                 .toList();
         return new HangingComparison(all, List.of());
     }

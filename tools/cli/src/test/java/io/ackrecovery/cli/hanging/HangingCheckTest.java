@@ -91,7 +91,7 @@ class HangingCheckTest {
         }
 
         assertThat(check().transactions().get(0).commands())
-                .containsExactly(withSearch(Decision.COMMIT), withSearch(Decision.ABORT));
+                .containsExactly(command(Decision.COMMIT), command(Decision.ABORT));
     }
 
     @ParameterizedTest
@@ -114,7 +114,7 @@ class HangingCheckTest {
     void aStoredDecisionLeavesOneCommand() throws Exception {
         stored = Optional.of(Decision.COMMIT);
 
-        assertThat(check().transactions().get(0).commands()).containsExactly(withSearch(Decision.COMMIT));
+        assertThat(check().transactions().get(0).commands()).containsExactly(command(Decision.COMMIT));
     }
 
     @Test
@@ -126,7 +126,7 @@ class HangingCheckTest {
 
         assertThat(found.commands())
                 .as("the open message follows the marker")
-                .containsExactly(command(Decision.COMMIT).replace(" --yes", " --search"));
+                .containsExactly(command(Decision.COMMIT).replace(" --yes", ""));
     }
 
     @ParameterizedTest
@@ -195,12 +195,8 @@ class HangingCheckTest {
     }
 
     private static String command(Decision decision) {
-        return new EndCommands(ID.toString(), List.of(), List.of(TOPIC.topic()), false, false, true)
+        return new EndCommands(ID.toString(), List.of(), List.of(TOPIC.topic()), false, true)
                 .command(decision.toString());
-    }
-
-    private static String withSearch(Decision decision) {
-        return command(decision).replace("--yes", "--search --yes");
     }
 
     private void log(Status status, boolean inDoubt, int dueSecondsAgo) {
@@ -252,7 +248,8 @@ class HangingCheckTest {
 
         @Override
         public CompletionStage<ParticipantState> participant(ParticipantId participant, Set<TxnId> wanted) {
-            return read(() -> new ParticipantState.Read(Map.copyOf(holds), Map.copyOf(markers), false, false));
+            return read(
+                    () -> new ParticipantState.Read(Map.copyOf(holds), Map.copyOf(markers), false, false, Set.of()));
         }
 
         @Override

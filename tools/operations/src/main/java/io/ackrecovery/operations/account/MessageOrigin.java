@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param sentAt by the producer's clock, so it must decide nothing
  * @param key null unless its kind is text or Base64
+ * @param hasTransactionId false also for a transactional message of a client that puts the id only into its request
  */
 public record MessageOrigin(
-        String producer, Instant sentAt, @Nullable String key, KeyKind keyKind) {
+        String producer, Instant sentAt, @Nullable String key, KeyKind keyKind, boolean hasTransactionId) {
 
     /** In code points. */
     static final int MAX_TEXT = 100;
@@ -30,17 +31,18 @@ public record MessageOrigin(
         UNREADABLE
     }
 
-    /** Of the first message in an entry; empty unless that belongs to a transaction. Does not change the buffer. */
+    /** Of the first message in an entry; empty if the entry has none. Does not change the buffer. */
     public static Optional<MessageOrigin> of(ByteBuf entry) {
         try {
             ByteBuf rest = entry.duplicate();
             MessageMetadata message = new MessageMetadata();
             Commands.parseMessageMetadata(rest, message);
-            if (!message.hasTxnidMostBits()) {
-                return Optional.empty();
-            }
             MessageOrigin keyless = new MessageOrigin(
-                    cut(message.getProducerName()), Instant.ofEpochMilli(message.getPublishTime()), null, KeyKind.NONE);
+                    cut(message.getProducerName()),
+                    Instant.ofEpochMilli(message.getPublishTime()),
+                    null,
+                    KeyKind.NONE,
+                    message.hasTxnidMostBits());
             // The Java client copies the key of a batch's first message to the batch. Not all clients do.
             if (message.hasPartitionKey()) {
                 return Optional.of(keyless.with(message.getPartitionKey(), message.isPartitionKeyB64Encoded()));
@@ -56,7 +58,7 @@ public record MessageOrigin(
      * key could be stale memory of the broker.
      */
     private MessageOrigin withKeyInBatch(MessageMetadata batch, ByteBuf payload) {
-        MessageOrigin unreadable = new MessageOrigin(producer, sentAt, null, KeyKind.UNREADABLE);
+        MessageOrigin unreadable = new MessageOrigin(producer, sentAt, null, KeyKind.UNREADABLE, hasTransactionId);
         if (batch.getEncryptionKeysCount() > 0
                 || batch.getCompression() != CompressionType.NONE
                 || !payload.isReadable(Integer.BYTES)) {
@@ -77,7 +79,8 @@ public record MessageOrigin(
     }
 
     private MessageOrigin with(String found, boolean isBase64) {
-        return new MessageOrigin(producer, sentAt, cut(found), isBase64 ? KeyKind.BASE64 : KeyKind.TEXT);
+        return new MessageOrigin(
+                producer, sentAt, cut(found), isBase64 ? KeyKind.BASE64 : KeyKind.TEXT, hasTransactionId);
     }
 
     private static String cut(String text) {

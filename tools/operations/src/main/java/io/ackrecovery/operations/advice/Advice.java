@@ -26,10 +26,21 @@ public record Advice(List<Step> steps) {
     /** After a skip in the log of a subscription. */
     public static final String AFTER_A_GAP = "expect redelivery of the messages that the gap acknowledged";
 
-    public static final String BEFORE_ABORT =
+    private static final String BEFORE_ABORT =
             "Abort it only if its application will not commit it. A restarted job, for"
-                    + " example in Flink, may still do so, and would lose these results. An abort hides its messages, and releases"
-                    + " those that it has acknowledged.";
+                    + " example in Flink, may still do so";
+
+    static final String ABORT_WITHOUT_ID = "An abort cannot hide its messages, because they carry no transaction id, as"
+            + " with the Go client: consumers get them. It releases the messages that it has acknowledged.";
+
+    /** For a transaction that its coordinator is still running. */
+    public static String beforeAbort(boolean messagesLackId) {
+        return BEFORE_ABORT
+                + (messagesLackId
+                        ? ". " + ABORT_WITHOUT_ID
+                        : ", and would lose these results. An abort hides its messages, and releases those that it has"
+                                + " acknowledged.");
+    }
 
     /** For a tool that reads only logs, and so does not know the age of an open transaction. */
     public static final String UNLESS_HANGING =

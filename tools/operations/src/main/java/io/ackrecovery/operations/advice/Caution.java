@@ -3,12 +3,8 @@ package io.ackrecovery.operations.advice;
 import static io.ackrecovery.operations.hanging.Fact.ACKS_OPEN;
 import static io.ackrecovery.operations.hanging.Fact.ENTRIES_LOST;
 import static io.ackrecovery.operations.hanging.Fact.IN_DOUBT;
-import static io.ackrecovery.operations.hanging.Fact.KEPT_OPEN;
-import static io.ackrecovery.operations.hanging.Fact.MESSAGES_LATE;
-import static io.ackrecovery.operations.hanging.Fact.MESSAGES_OPEN;
 import static io.ackrecovery.operations.hanging.Fact.NEVER_ASSIGNED;
 import static io.ackrecovery.operations.hanging.Fact.NO_COORDINATOR;
-import static io.ackrecovery.operations.hanging.Fact.OPERATOR_COMMIT;
 import static io.ackrecovery.operations.hanging.Fact.SEARCHED_ALL;
 import static io.ackrecovery.operations.hanging.Fact.TERMINATED;
 import static io.ackrecovery.store.internal.Decision.ABORT;
@@ -52,11 +48,6 @@ public enum Caution {
                     + " committed there. First ask that cluster's coordinator, then the application."
                     + " Neither 'not found' nor an unanswered commit means aborted."),
 
-    SEARCH_IF_LOG_WAS_CUT(
-            onEnd(end -> end.facts().isForeign() && !end.facts().has(SEARCHED_ALL, NO_COORDINATOR)),
-            "If the local coordinator's log was ever deleted or cut, add --search",
-            "The id may then be its own."),
-
     LOG_MAY_BE_LOST(
             onEnd(end -> end.facts().hasCounterGoneBack()),
             "Check it in the application first",
@@ -64,10 +55,10 @@ public enum Caution {
                     + " After a migration, another Pulsar cluster may also have committed this one."),
 
     STOP_CLIENTS(
-            onEnd(End::meetsLowWaterMark),
+            onEnd(end -> RunningClients.of(end.ruling()) == RunningClients.HARMFUL),
             "Stop transactional clients, and keep them stopped",
             Caution.UNTIL_NONE_HANGS,
-            "When a later transaction ends, Pulsar can abort one that its coordinator has forgotten, even a committed one."),
+            "When a later transaction ends, Pulsar can abort one that its coordinator does not have, even a committed one."),
 
     STOP_CLIENTS_ON_STOCK(
             step -> step.keeper().equals(Optional.of(CleanUp.ABORTS)),
@@ -92,7 +83,7 @@ public enum Caution {
             step -> step.keeper().equals(Optional.of(CleanUp.KEEPS)),
             "Every broker must have the plug-in's three providers",
             Caution.UNTIL_NONE_HANGS,
-            "Transactional clients can then keep running, because the plug-in keeps these transactions open."
+            "Transactional clients can then keep running, because the plug-in aborts none of these transactions."
                     + " Other brokers can abort them, even committed ones."),
 
     NO_FAILOVER(
@@ -108,9 +99,9 @@ public enum Caution {
 
     TWO_TRANSACTIONS(
             onEnd(end -> end.ruling().idMayBeReused()),
-            "Find out whether a client has come from another Pulsar cluster, by a migration or failover",
-            "The open messages are then its own, and may be uncommitted. An abort is refused: it would hide all"
-                    + " messages with this id in their topics, also committed ones."),
+            "If a client has come from another Pulsar cluster, by a migration or failover, find out whether it has sent them",
+            "The open messages may then be uncommitted. An abort is refused: it would hide all messages with this id in"
+                    + " their topics, also committed ones."),
 
     END_THERE_FIRST(
             onEnd(end -> end.facts().has(TERMINATED)),
@@ -150,7 +141,7 @@ public enum Caution {
     /** A step that cannot be undone, with the facts that decide its cautions. */
     public sealed interface Step {
 
-        /** What becomes of the {@code KeptIds} that this step creates or meets. Empty if there are none. */
+        /** Whose clean-up meets the transactions that only the plug-in's protects. Empty if there are none. */
         Optional<CleanUp> keeper();
     }
 
@@ -178,13 +169,13 @@ public enum Caution {
     /** The commit or abort of a hanging transaction. */
     record End(TransactionFacts facts, Ruling ruling, Decision decision, CleanUp cleanUp) implements Step {
 
-        /** The transactions of a scalable coordinator have their own caution unless they are kept. */
         @Override
         public Optional<CleanUp> keeper() {
-            boolean hasKeptIds = facts.is(IN_DOUBT) || (facts.isGone() && facts.has(KEPT_OPEN)) || movesCounter();
-            return hasKeptIds && (!facts.isScalable() || cleanUp == CleanUp.KEEPS)
-                    ? Optional.of(cleanUp)
-                    : Optional.empty();
+            return switch (RunningClients.of(ruling)) {
+                case HARMLESS, HARMFUL -> Optional.empty();
+                case KEPT_IN_DOUBT -> Optional.of(CleanUp.KEEPS);
+                case HARMFUL_ON_STOCK -> Optional.of(cleanUp);
+            };
         }
 
         /** Until all logs are searched, the command can find acknowledgements that the facts lack. */
@@ -200,17 +191,6 @@ public enum Caution {
                     && facts.has(NEVER_ASSIGNED)
                     && !facts.has(NO_COORDINATOR)
                     && ruling.claimsId(decision);
-        }
-
-        /**
-         * Whether the clean-up of any broker can abort committed messages: those of this transaction, or after a loss, those of
-         * others that the tools have not seen yet. The clean-up follows a stored commit.
-         */
-        boolean meetsLowWaterMark() {
-            boolean hasMessagesAtRisk =
-                    facts.has(MESSAGES_OPEN, MESSAGES_LATE) && ruling.offers(COMMIT) && !facts.has(OPERATOR_COMMIT);
-            boolean isForgotten = facts.isGone() && !facts.has(NEVER_ASSIGNED, KEPT_OPEN);
-            return isForgotten && (facts.hasLostRecords() || hasMessagesAtRisk);
         }
     }
 
@@ -266,6 +246,11 @@ public enum Caution {
 
     public static List<String> lines(Step step) {
         return of(step).stream().map(Caution::line).toList();
+    }
+
+    /** Whether it demands without a condition that all transactional clients stop. */
+    public boolean stopsClients() {
+        return this == STOP_CLIENTS || this == STOP_CLIENTS_ON_STOCK;
     }
 
     /** Whether it still holds after its step. */

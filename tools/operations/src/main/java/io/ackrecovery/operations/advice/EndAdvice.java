@@ -26,8 +26,7 @@ import java.util.stream.Stream;
 public record EndAdvice(Ruling ruling, TransactionFacts facts, Optional<String> reasonToRelease, CleanUp cleanUp) {
 
     /** The released text {@link #unexamined} has these, and the released effect of an end has the others. */
-    private static final Set<Caution> ABOUT_ORIGIN =
-            EnumSet.of(Caution.ASK_OTHER_CLUSTER, Caution.SEARCH_IF_LOG_WAS_CUT, Caution.LOG_MAY_BE_LOST);
+    private static final Set<Caution> ABOUT_ORIGIN = EnumSet.of(Caution.ASK_OTHER_CLUSTER, Caution.LOG_MAY_BE_LOST);
 
     /** The facts do not show whether the counter has passed the id, or whether the id is out of its reach. */
     private static final String JUMPS = "The coordinator's counter jumps far beyond this id, if it could reach it.";
@@ -62,8 +61,8 @@ public record EndAdvice(Ruling ruling, TransactionFacts facts, Optional<String> 
     /** When to choose this end. */
     public String action(Decision end) {
         if (ruling.idMayBeReused()) {
-            return "Both ends may be wrong. Check in the application which client has sent the open messages."
-                    + " This command is only a preview.";
+            return "Usually its own client has sent the open messages after the commit, as the Go client can: then commit"
+                    + " them. Check that in the application. The printed command is only a preview.";
         }
         if (ruling.outcome() == Ruling.Outcome.CONFLICT) {
             return "Its records contradict each other, and only this end is allowed. Check in the application first.";
@@ -89,14 +88,53 @@ public record EndAdvice(Ruling ruling, TransactionFacts facts, Optional<String> 
         return new Caution.End(facts, ruling, decision, cleanUp);
     }
 
-    /** What the tools have not seen. */
+    /** Whether this transaction is a reason to stop all transactional clients. */
+    public boolean stopsClients() {
+        return cautions().stream().anyMatch(Caution::stopsClients);
+    }
+
+    /** What can be lost if {@code --accept-loss} allows or changes this end. Empty if it does neither. */
+    public Optional<String> costOfAcceptingLoss(Decision end) {
+        Ruling.End plain = ruling.end(end);
+        Ruling.End forced = ruling.acceptingLoss().end(end);
+        if (forced.refusal().isPresent()) {
+            return Optional.empty();
+        }
+        boolean appliesMore = forced.acknowledgements() != plain.acknowledgements() && facts.has(Fact.ACKS_OPEN);
+        return joined(Stream.concat(
+                plain.refusal().map(overruled -> costOfOverruling(end)).stream(),
+                appliesMore
+                        ? Stream.of(
+                                "Its acknowledgements are applied instead of released. If their results are missing,"
+                                        + " those inputs are lost.")
+                        : Stream.empty()));
+    }
+
+    private String costOfOverruling(Decision end) {
+        if (facts.scalable() != ScalableState.NOT_ASSIGNED && !ruling.offers(end)) {
+            return "Another transaction with this id may have ended the other way, or may still do so.";
+        }
+        if (end == COMMIT && facts.has(Fact.MESSAGES_ABORTED, Fact.ACKS_ABORTED)) {
+            return "Messages that were aborted stay hidden, and released inputs come again.";
+        }
+        return ruling.outcome() == Ruling.Outcome.CONFLICT
+                ? "The abort hides committed messages."
+                : "A log that was not read may show the other end. The transaction is then committed only in part.";
+    }
+
+    /** What the tools have not seen, apart from what the command searches by itself. */
     public List<String> notes() {
+        boolean isSearchDue = ruling.needsSearch() && !facts.has(Fact.SEARCH_FAILED, Fact.LOSS_ACCEPTED);
+        return notes(!isSearchDue);
+    }
+
+    private List<String> notes(boolean namesUnsearchedLogs) {
         List<String> notes = new ArrayList<>();
-        if (facts.isIncomplete() && !facts.isUnassigned()) {
+        if (facts.isIncomplete() && namesUnsearchedLogs) {
             notes.add(whyParticipantsAreUnknown()
                     + (facts.has(Fact.SEARCH_FAILED)
                             ? ", and the search could not read all logs."
-                            : ", and not all logs were searched; end-transaction --search reads them."));
+                            : ", and not all logs were searched."));
         }
         if (facts.has(Fact.ENTRIES_LOST)) {
             notes.add("An examined log has lost entries, which may include messages or markers of this transaction.");
@@ -107,6 +145,9 @@ public record EndAdvice(Ruling ruling, TransactionFacts facts, Optional<String> 
     private String whyParticipantsAreUnknown() {
         if (facts.is(Fact.IN_DOUBT)) {
             return "Skipped records may have named more participants";
+        }
+        if (facts.isUnassigned()) {
+            return "No coordinator lists its participants";
         }
         return facts.isScalable()
                 ? "A scalable coordinator lists no regular topics"
@@ -149,6 +190,9 @@ public record EndAdvice(Ruling ruling, TransactionFacts facts, Optional<String> 
     }
 
     private String effectOfAbort() {
+        if (facts.has(Fact.MESSAGES_WITHOUT_ID)) {
+            return Advice.ABORT_WITHOUT_ID;
+        }
         return facts.isUnassigned() && ruling.offers(COMMIT)
                 ? "An abort hides its messages, even confirmed ones, and undoes its acknowledgements."
                 : "An abort hides its messages, and releases those that it has acknowledged.";
@@ -176,8 +220,8 @@ public record EndAdvice(Ruling ruling, TransactionFacts facts, Optional<String> 
      * Programs that know only this text and one of the next two get every caution.
      */
     public Optional<String> unexamined() {
-        return joined(
-                Stream.concat(cautions().stream().filter(ABOUT_ORIGIN::contains).map(Caution::line), notes().stream()));
+        return joined(Stream.concat(
+                cautions().stream().filter(ABOUT_ORIGIN::contains).map(Caution::line), notes(true).stream()));
     }
 
     /** What this end does, with the cautions that {@link #unexamined} lacks. */

@@ -31,7 +31,8 @@ final class Clauses {
     static final String ABORT_IS_NO_PROOF =
             "that is no proof: Pulsar also aborts a committed transaction whose records are lost";
     static final String REUSED =
-            "its id may belong to two transactions, because messages are open although it has ended";
+            "messages are open although it has ended, usually because its client has sent them after the commit;"
+                    + " after a migration or failover, its id may belong to two transactions";
     static final String NO_RECORD = "no remaining log of this Pulsar cluster records a decision";
     static final String SEARCH_INCOMPLETE = "the search for a decision is incomplete";
     static final String MAY_BE_IN_GAP = "lost entries may have recorded one";

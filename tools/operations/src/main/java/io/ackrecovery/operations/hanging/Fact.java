@@ -82,7 +82,26 @@ public enum Fact {
      * The coordinator has stored that it may have lost the id's records, or has jumped past the id. The plug-in's
      * buffers and stores then keep the transaction open. Changes only the advice.
      */
-    KEPT_OPEN;
+    KEPT_OPEN,
+
+    // The rest are hints, which change only the advice. Brokers of 3.0 refuse them, so a report lists them separately.
+
+    /** A topic holds messages, and keeps them open because skipped entries may have ended the transaction. */
+    TOPIC_IN_DOUBT,
+    /** A topic holds messages, and has no such doubt. */
+    TOPIC_NOT_IN_DOUBT,
+    /** A message lacks the id. Its client has put the id only into the request, so no abort hides it. */
+    MESSAGES_WITHOUT_ID,
+    /** Clients must stop because of another hanging transaction. */
+    OTHERS_AT_RISK;
+
+    public static Fact ofTopic(boolean hasItInDoubt) {
+        return hasItInDoubt ? TOPIC_IN_DOUBT : TOPIC_NOT_IN_DOUBT;
+    }
+
+    public boolean isHint() {
+        return compareTo(TOPIC_IN_DOUBT) >= 0;
+    }
 
     /** What a coordinator that has the transaction says. */
     public static Fact ofCoordinator(Status status, boolean inDoubt, boolean hasTimedOut) {
@@ -108,8 +127,17 @@ public enum Fact {
         return Stream.of(values()).filter(fact -> fact.toString().equals(name)).findFirst();
     }
 
+    /** Without the hints. */
     public static List<String> names(Set<Fact> facts) {
-        return facts.stream().sorted().map(Fact::toString).toList();
+        return facts.stream()
+                .filter(fact -> !fact.isHint())
+                .sorted()
+                .map(Fact::toString)
+                .toList();
+    }
+
+    public static List<String> hints(Set<Fact> facts) {
+        return facts.stream().filter(Fact::isHint).sorted().map(Fact::toString).toList();
     }
 
     public static Set<Fact> union(Collection<Fact> some, Collection<Fact> others) {

@@ -36,10 +36,11 @@ final class Refusals {
         return "what is not recovered may have the decision" + toSearch(facts);
     }
 
+    /** Only the routes for one broker refuse an end before any search. */
     private static String toSearch(TransactionFacts facts) {
         return facts.has(Fact.SEARCH_FAILED)
                 ? "; the search could not read all logs: restore those that it names or skip their losses, or"
-                        + " check them in the application and add --accept-loss"
+                        + " check them in the application and repeat the command with --search --accept-loss"
                 : "; add --search to read all logs first, or --accept-loss to go on without that";
     }
 }

@@ -252,9 +252,27 @@ public final class Ruling {
         return cleanUp;
     }
 
-    /** Whether a command should search all logs. Records that lie after a marker need no search. */
+    /**
+     * Whether a log that was not read could change what an end does. Acknowledgements that lie after a marker are
+     * released by either end.
+     */
     public boolean needsSearch() {
-        return facts.isIncomplete() && (facts.is(IN_DOUBT) || facts.has(MESSAGES_OPEN, ACKS_OPEN, TERMINATED));
+        return facts.isIncomplete()
+                && (facts.is(IN_DOUBT) || facts.has(MESSAGES_OPEN, MESSAGES_LATE, ACKS_OPEN, TERMINATED));
+    }
+
+    /**
+     * The end that the evidence proves, so that no person has to choose it. Only a low-water mark can have aborted an
+     * unassigned id here, which says nothing about its own Pulsar cluster.
+     */
+    public Optional<Decision> proven() {
+        boolean isWeak = basis.equals(ABORT_MARKER) && (facts.isUnassigned() || needsSearch());
+        return outcome() == Outcome.CONFLICT || idMayBeReused() || isWeak ? Optional.empty() : decision();
+    }
+
+    /** The ruling if the operator accepts that messages can be lost. */
+    public Ruling acceptingLoss() {
+        return new Ruling(facts.and(LOSS_ACCEPTED), cleanUp);
     }
 
     /** The ruling after a complete search that finds nothing more. */
@@ -285,13 +303,12 @@ public final class Ruling {
     }
 
     public EndCommands commandParts(TxnId transaction, Collection<String> topics, boolean hasDeletedTopic) {
-        // A command for an id that may be reused is only a preview, and shows what all logs have of that id.
+        // A command for an id that may be reused is only a preview.
         return new EndCommands(
                 transaction.toString(),
                 offered().stream().map(Decision::toString).toList(),
                 List.copyOf(topics),
                 hasDeletedTopic || facts.has(TERMINATED),
-                needsSearch() || idMayBeReused(),
                 !idMayBeReused());
     }
 
@@ -311,8 +328,8 @@ public final class Ruling {
             return new End(refusal(ABORT, riskOfAbort()), ABORT, isBinding);
         }
         return reasonToRelease().isPresent()
-                ? new End(refusal(COMMIT, Optional.empty()), ABORT, claimsId(COMMIT))
-                : new End(refusal(COMMIT, riskOfAcknowledging()), COMMIT, claimsId(COMMIT));
+                ? new End(refusal(COMMIT, riskOfDelivering()), ABORT, claimsId(COMMIT))
+                : new End(refusal(COMMIT, riskOfAcknowledging().or(this::riskOfDelivering)), COMMIT, claimsId(COMMIT));
     }
 
     /**
@@ -368,6 +385,11 @@ public final class Ruling {
 
     private Optional<String> riskOfAcknowledging() {
         return when(facts.has(ACKS_OPEN) && facts.isIncomplete(), Refusals.unsearchedAbort(facts));
+    }
+
+    /** A commit is stored, and so also delivers the messages in topics that load later. */
+    private Optional<String> riskOfDelivering() {
+        return when(needsSearch() && decision().isEmpty(), Refusals.unsearchedAbort(facts));
     }
 
     private Optional<String> riskOfGuessing() {

@@ -10,7 +10,9 @@ import io.ackrecovery.store.record.PendingAckRecord;
 import io.ackrecovery.store.record.PendingAckRecordFormat;
 import io.ackrecovery.store.record.TxnId;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -18,10 +20,13 @@ import java.util.stream.Collectors;
 /** Follows some transactions through the entries of one topic or pending-ack log. Not thread-safe. */
 public final class Traces {
 
+    private static final int MAX_OTHERS = 10_000;
+
     private final LogKind kind;
     private final Predicate<TxnId> wanted;
     private final MessageRecordReader messages = new MessageRecordReader();
     private final Map<TxnId, Trace> found = new HashMap<>();
+    private final Set<TxnId> othersOpen = new HashSet<>();
     private boolean hasGap;
 
     public Traces(LogKind kind, Set<TxnId> wanted) {
@@ -70,6 +75,10 @@ public final class Traces {
                     isCommit || isAbort
                             ? before.withMarker(isCommit ? Decision.COMMIT : Decision.ABORT)
                             : before.withRecord());
+        } else if (isCommit || isAbort) {
+            othersOpen.remove(transaction);
+        } else if (othersOpen.size() < MAX_OTHERS) {
+            othersOpen.add(transaction);
         }
     }
 
@@ -80,6 +89,16 @@ public final class Traces {
 
     public boolean hasGap() {
         return hasGap;
+    }
+
+    /** A transaction that was not wanted, and has records that no marker follows. */
+    public Optional<TxnId> anyOtherOpen() {
+        return othersOpen.stream().findAny();
+    }
+
+    /** The wanted transactions of which the entries have anything. */
+    public Set<TxnId> seen() {
+        return Set.copyOf(found.keySet());
     }
 
     public Trace of(TxnId transaction) {

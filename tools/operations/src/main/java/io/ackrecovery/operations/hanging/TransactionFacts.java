@@ -12,8 +12,11 @@ import static io.ackrecovery.operations.hanging.Fact.RUNNING;
 import static io.ackrecovery.operations.hanging.Fact.SEARCHED_ALL;
 
 import io.ackrecovery.store.internal.Decision;
+import io.ackrecovery.store.internal.Leftover;
 import java.util.EnumSet;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The facts about one transaction, with the questions that both the rule and the cautions ask of them. */
@@ -76,13 +79,19 @@ public final class TransactionFacts {
     }
 
     /**
-     * Whether a log that was not searched may have the decision. In this Pulsar cluster, only an operator can have
-     * committed an id that no coordinator has assigned, and that decision is stored. A broker that doubts the
-     * coordinator's counter also reports the id as forgotten, which counts first.
+     * Whether a log that was not searched may have the decision. That also holds for an id that seems unassigned: a
+     * coordinator whose log was deleted denies its own ids.
      */
     public boolean isIncomplete() {
-        boolean mayBeScalableCommit = isScalable() && !scalable.opposes(Decision.COMMIT);
-        return (is(ERASED) || is(FORGOTTEN) || is(IN_DOUBT) || mayBeScalableCommit) && !has(SEARCHED_ALL);
+        return (isGone() || is(IN_DOUBT)) && !has(SEARCHED_ALL);
+    }
+
+    /** How a clean-up sees the transaction in the topic that protects it least. */
+    public Leftover asLeftover() {
+        Optional<Decision> stored = Stream.of(Decision.values())
+                .filter(decision -> has(Fact.ofOperator(decision)))
+                .findFirst();
+        return new Leftover(stored, has(Fact.KEPT_OPEN), has(Fact.TOPIC_IN_DOUBT) && !has(Fact.TOPIC_NOT_IN_DOUBT));
     }
 
     /** Whether neither kind of coordinator knows of having assigned the id. */

@@ -14,18 +14,13 @@ import java.util.stream.Collectors;
  * @param confirmed false if the commands are only previews
  */
 public record EndCommands(
-        String transaction,
-        List<String> decisions,
-        List<String> topics,
-        boolean giveUp,
-        boolean search,
-        boolean confirmed) {
+        String transaction, List<String> decisions, List<String> topics, boolean giveUp, boolean confirmed) {
+
+    public static final String ALL_DECIDED = "pulsar-admin ack-recovery end-transaction --all-decided";
 
     public EndCommands {
         decisions = List.copyOf(decisions);
         topics = topics.stream().distinct().sorted().toList();
-        // Without --topics, --give-up, --search and --yes, the command is refused instead of showing a preview.
-        search = search || (topics.isEmpty() && !giveUp);
     }
 
     public List<String> commands() {
@@ -45,8 +40,7 @@ public record EndCommands(
         return "pulsar-admin ack-recovery end-transaction --transaction " + Shell.word(transaction)
                 + (names.isEmpty() ? "" : " --topics " + names)
                 + " --" + decision
-                + (giveUp ? " --give-up" : "")
-                + (search ? " --search" : "");
+                + (giveUp ? " --give-up" : "");
     }
 
     /** An option of a custom command cannot be repeated, and a name may contain a comma. */

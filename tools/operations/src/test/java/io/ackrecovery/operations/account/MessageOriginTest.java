@@ -36,7 +36,8 @@ class MessageOriginTest {
 
         MessageOrigin origin = origin(entry(Unpooled.EMPTY_BUFFER));
 
-        assertThat(origin).isEqualTo(new MessageOrigin("billing", Instant.ofEpochSecond(1), "order-17", KeyKind.TEXT));
+        assertThat(origin)
+                .isEqualTo(new MessageOrigin("billing", Instant.ofEpochSecond(1), "order-17", KeyKind.TEXT, true));
         assertThat(origin.text("t"))
                 .isEqualTo("Producer 'billing' sent its first message to t at 1970-01-01T00:00:01Z.");
         assertThat(origin.toString()).doesNotContain("billing", "order-17");

@@ -22,10 +22,18 @@ class CautionTest {
         "erased kept_open messages_open, ABORTS, STOP_CLIENTS_ON_STOCK",
         "in_doubt messages_open, KEEPS, CLIENTS_MAY_RUN",
         "in_doubt messages_open, ABORTS, STOP_CLIENTS_ON_STOCK NO_STOCK_BROKER",
-        "never_assigned messages_open searched_all, KEEPS, CLIENTS_MAY_RUN",
-        "never_assigned scalable_aborted messages_open, KEEPS, CLIENTS_MAY_RUN",
-        "never_assigned scalable_aborted messages_open, ABORTS, STOP_SCALABLE_CLIENTS",
+        "never_assigned kept_open messages_open searched_all, KEEPS, CLIENTS_MAY_RUN",
+        "never_assigned kept_open scalable_aborted messages_open, KEEPS, CLIENTS_MAY_RUN",
+        "never_assigned kept_open scalable_aborted messages_open, ABORTS, STOP_CLIENTS_ON_STOCK STOP_SCALABLE_CLIENTS",
+        "forgotten entries_lost messages_open topic_in_doubt, KEEPS, CLIENTS_MAY_RUN",
+        "forgotten entries_lost messages_open topic_in_doubt, ABORTS, CLIENTS_MAY_RUN",
+        "forgotten operator_commit messages_open, KEEPS, CLIENTS_MAY_RUN",
+        "forgotten operator_commit messages_open, ABORTS, STOP_CLIENTS_ON_STOCK",
+        "erased kept_open messages_open others_at_risk, KEEPS, STOP_CLIENTS",
         // The coordinator has stored nothing about these.
+        "never_assigned messages_open searched_all, KEEPS, STOP_CLIENTS",
+        "never_assigned commit_marker messages_open topic_in_doubt, KEEPS, STOP_CLIENTS",
+        "forgotten acks_aborted messages_open, KEEPS, STOP_CLIENTS",
         "erased messages_open, KEEPS, STOP_CLIENTS",
         "forgotten messages_open, KEEPS, STOP_CLIENTS"
     })

@@ -102,8 +102,7 @@ class RulingTest {
     @ParameterizedTest
     @MethodSource("coordinators")
     void noCombinationRisksAMessageWithoutTheFlag(Fact coordinator) {
-        boolean needsNoSearch =
-                Set.of(COMMITTING, ABORTING, TIMED_OUT, NEVER_ASSIGNED).contains(coordinator);
+        boolean needsNoSearch = Set.of(COMMITTING, ABORTING, TIMED_OUT).contains(coordinator);
         assertAlways(Set.of(coordinator), (facts, ruling) -> {
             boolean isComplete = needsNoSearch || facts.contains(SEARCHED_ALL);
             boolean acknowledges = allows(ruling, COMMIT) && ruling.end(COMMIT).acknowledgements() == COMMIT;
@@ -113,7 +112,11 @@ class RulingTest {
             boolean risksResult = allows(ruling, ABORT)
                     && (facts.contains(COMMIT_MARKER)
                             || (facts.contains(MESSAGES_OPEN) && !isComplete && !facts.contains(OPERATOR_ABORT)));
-            return !losesInput && (facts.contains(LOSS_ACCEPTED) || !(risksInput || risksResult));
+            boolean risksAborted = allows(ruling, COMMIT)
+                    && facts.contains(MESSAGES_OPEN)
+                    && !isComplete
+                    && Collections.disjoint(facts, Set.of(COMMIT_MARKER, Fact.OPERATOR_COMMIT));
+            return !losesInput && (facts.contains(LOSS_ACCEPTED) || !(risksInput || risksResult || risksAborted));
         });
     }
 
@@ -188,15 +191,28 @@ class RulingTest {
         Ruling ruling = Ruling.of(facts);
 
         assertThat(commands(facts)).singleElement().matches(command -> command.contains("--yes") != mayBeReused);
-        assertThat(commands(facts))
-                .as("as earlier extensions parse it")
-                .allMatch(command -> command.contains(" --commit "));
+        assertThat(commands(facts)).allMatch(command -> command.contains(" --commit"));
         assertThat(List.of(
                         EndAdvice.of(ruling).effectWithCautions(COMMIT),
                         EndAdvice.of(ruling).effectWithCautions(ABORT),
                         EndAdvice.of(ruling).warning().orElse("")))
                 .allMatch(text -> (text.contains("uncommitted") && text.contains("would hide")) == mayBeReused);
         assertThat(ends(end -> allows(ruling, end))).isEqualTo("commit");
+    }
+
+    @ParameterizedTest
+    @MethodSource("coordinators")
+    void aProvenEndIsTheOnlyOneAllowedAndEveryOverruledRefusalHasACost(Fact coordinator) {
+        assertAlways(
+                Set.of(coordinator),
+                (facts, ruling) -> facts.contains(LOSS_ACCEPTED)
+                        || Stream.of(Decision.values())
+                                .allMatch(end -> (ruling.proven().orElse(end) == end || !allows(ruling, end))
+                                        && (allows(ruling, end)
+                                                || allows(ruling.acceptingLoss(), end)
+                                                        == EndAdvice.of(ruling)
+                                                                .costOfAcceptingLoss(end)
+                                                                .isPresent())));
     }
 
     @Test
@@ -307,10 +323,12 @@ class RulingTest {
     }
 
     @Test
-    void anIdThatWasNeverAssignedNeedsNoSearch() {
-        Ruling ruling = Ruling.of(parse("never_assigned messages_open acks_open"));
+    void anIdThatSeemsUnassignedNeedsASearch() {
+        Ruling unsearched = Ruling.of(parse("never_assigned messages_open acks_open"));
+        Ruling ruling = unsearched.afterSearch();
 
-        assertThat(ruling.needsSearch()).isFalse();
+        assertThat(unsearched.needsSearch()).isTrue();
+        assertThat(ends(end -> allows(unsearched, end))).isEmpty();
         assertThat(ruling.end(ABORT).refusal()).isEmpty();
         assertThat(ruling.end(ABORT).isBinding()).isTrue();
         assertThat(ruling.end(COMMIT).acknowledgements()).isEqualTo(ABORT);
@@ -326,7 +344,7 @@ class RulingTest {
             before.remove(Fact.SEARCH_FAILED);
             return Stream.of(Decision.values())
                     .allMatch(end -> allows(ruling, end) == allows(Ruling.of(before), end)
-                            && !ruling.end(end).refusal().orElse("").contains("--search"));
+                            && !ruling.end(end).refusal().orElse("").contains("add --search"));
         });
     }
 
@@ -423,7 +441,10 @@ class RulingTest {
         List<Fact> others = Stream.of(Fact.values())
                 .filter(fact ->
                         !coordinators().contains(fact) && !scalableRecords().contains(fact) && !given.contains(fact))
-                .filter(fact -> fact != Fact.ENTRIES_LOST && fact != Fact.NO_COORDINATOR && fact != Fact.KEPT_OPEN)
+                .filter(fact -> fact != Fact.ENTRIES_LOST
+                        && fact != Fact.NO_COORDINATOR
+                        && fact != Fact.KEPT_OPEN
+                        && !fact.isHint())
                 .toList();
         assertThat(IntStream.range(0, 1 << others.size())
                         .mapToObj(subset -> Fact.union(

@@ -20,13 +20,12 @@ class EndCommandsTest {
     void needsNoTopic() {
         assertThat(command("(0,2)", "abort", List.of(), true))
                 .endsWith("--transaction '(0,2)' --abort --give-up --yes");
-        assertThat(command("(0,2)", "abort", List.of(), false))
-                .endsWith("--transaction '(0,2)' --abort --search --yes");
+        assertThat(command("(0,2)", "abort", List.of(), false)).endsWith("--transaction '(0,2)' --abort --yes");
     }
 
     @Test
     void aPreviewLacksOnlyTheConfirmation() {
-        EndCommands ends = new EndCommands("(0,2)", List.of("commit", "abort"), List.of("a"), false, false, true);
+        EndCommands ends = new EndCommands("(0,2)", List.of("commit", "abort"), List.of("a"), false, true);
 
         assertThat(ends.previews())
                 .hasSize(2)
@@ -35,6 +34,6 @@ class EndCommandsTest {
     }
 
     private static String command(String transaction, String end, List<String> topics, boolean giveUp) {
-        return new EndCommands(transaction, List.of(end), topics, giveUp, false, true).command(end);
+        return new EndCommands(transaction, List.of(end), topics, giveUp, true).command(end);
     }
 }

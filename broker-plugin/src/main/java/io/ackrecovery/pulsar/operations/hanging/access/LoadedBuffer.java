@@ -100,10 +100,12 @@ public record LoadedBuffer(PersistentTopic topic, TopicTransactionBuffer buffer)
     }
 
     @Override
-    public Optional<String> obstacle(TxnID transaction, Set<TxnID> kept) {
-        return OpenTransactions.abortedAfter(transaction, open(), buffer.getStats(true).lowWaterMarks)
-                .filter(other ->
-                        !isInDoubt(other) && !(buffer instanceof SupervisedTransactionBuffer && kept.contains(other)))
+    public Optional<String> obstacle(TxnID transaction, Others others) {
+        return OpenTransactions.abortedAfter(transaction, open(), buffer.getStats(true).lowWaterMarks, others.mayEnd())
+                .filter(other -> !isInDoubt(other)
+                        && !(buffer instanceof SupervisedTransactionBuffer
+                                && others.kept().contains(other)))
+                .findFirst()
                 .map(LoadedParticipant::wouldAbort);
     }
 
@@ -119,7 +121,6 @@ public record LoadedBuffer(PersistentTopic topic, TopicTransactionBuffer buffer)
 
     /** Whether entries that the recovery has not read may have ended the transaction. */
     public boolean isInDoubt(TxnID transaction) {
-        return buffer instanceof SupervisedTransactionBuffer ours
-                && ours.inDoubt().contains(transaction);
+        return buffer instanceof SupervisedTransactionBuffer ours && ours.isInDoubt(transaction);
     }
 }

@@ -106,11 +106,15 @@ public sealed interface LoadedParticipant permits LoadedBuffer, LoadedSubscripti
     String heldBack(TxnID transaction);
 
     /**
-     * Why ending the transaction now would also affect another one, with the remedy.
+     * What is known about the other open transactions.
      *
-     * @param kept the transactions that the plug-in's buffers and stores keep open
+     * @param kept those that the plug-in's buffers and stores keep open
+     * @param mayEnd whether some may end at the same time
      */
-    Optional<String> obstacle(TxnID transaction, Set<TxnID> kept);
+    record Others(Set<TxnID> kept, boolean mayEnd) {}
+
+    /** Why ending the transaction now would also affect another one, with the remedy. */
+    Optional<String> obstacle(TxnID transaction, Others others);
 
     /** Writes the end to the log, as the request of a coordinator does. Locks. */
     CompletableFuture<Void> end(TxnID transaction, TxnAction action);

@@ -94,13 +94,16 @@ public record LoadedSubscription(
 
     /** The handle takes each end for that of its cumulative acknowledgement, and so does a replay. */
     @Override
-    public Optional<String> obstacle(TxnID transaction, Set<TxnID> kept) {
+    public Optional<String> obstacle(TxnID transaction, Others others) {
         Optional<TxnID> holder = cumulative().map(Pair::getKey);
         return holder.isPresent()
                 ? holder.filter(other -> !other.equals(transaction))
                         .map(other -> "transaction " + other + " has acknowledged cumulatively and must end first")
-                : OpenTransactions.abortedAfter(transaction, open(), handle.getStats(true).lowWaterMarks)
-                        .filter(other -> !(GuardedSubscription.keepsAcks(handle) && kept.contains(other)))
+                : OpenTransactions.abortedAfter(
+                                transaction, open(), handle.getStats(true).lowWaterMarks, others.mayEnd())
+                        .filter(other -> !(GuardedSubscription.keepsAcks(handle)
+                                && others.kept().contains(other)))
+                        .findFirst()
                         .map(LoadedParticipant::wouldAbort);
     }
 

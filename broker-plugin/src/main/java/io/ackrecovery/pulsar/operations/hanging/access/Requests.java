@@ -1,11 +1,13 @@
 package io.ackrecovery.pulsar.operations.hanging.access;
 
 import com.google.common.primitives.Longs;
+import io.ackrecovery.admin.hanging.HangingRequests;
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.admin.hanging.SearchProgress;
 import io.ackrecovery.admin.hanging.TransactionRequest;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.operations.hanging.Fact;
+import io.ackrecovery.store.internal.Decision;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.List;
 import java.util.Set;
@@ -31,6 +33,10 @@ public final class Requests {
             throw new Refusal(400, "a transaction id has the form (0,12)");
         }
         return new TxnID(coordinator, number);
+    }
+
+    public static Decision decision(String text) {
+        return HangingRequests.isCommit(text) ? Decision.COMMIT : Decision.ABORT;
     }
 
     public static List<String> topics(List<String> names) {
@@ -62,6 +68,13 @@ public final class Requests {
                 .collect(Collectors.toSet());
     }
 
+    /** With the hints. Omits unknown ones, which change only the advice. */
+    public static Set<Fact> facts(List<String> names, List<String> hints) {
+        return Fact.union(
+                facts(names),
+                hints.stream().flatMap(hint -> Fact.named(hint).stream()).toList());
+    }
+
     /** A search does not report its own failure as a fact, so each reader of its progress derives it. */
     public static Set<Fact> facts(SearchProgress searched) {
         return Fact.union(
@@ -71,7 +84,11 @@ public final class Requests {
 
     @SuppressWarnings({"TypeParameterUnusedInFormals", "DoNotCallSuggester"}) // Never returns.
     public static <T> T refuse(Throwable failure) {
-        throw Causes.unwrap(failure) instanceof Refusal refusal
+        throw refusal(failure);
+    }
+
+    public static Refusal refusal(Throwable failure) {
+        return Causes.unwrap(failure) instanceof Refusal refusal
                 ? refusal
                 : new Refusal(503, "the command has failed and may be repeated: " + Causes.text(failure));
     }

@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.operations.hanging.access;
 
+import com.google.common.collect.Sets;
 import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogGap;
@@ -134,7 +135,7 @@ public record UnloadedLogs(PulsarService broker, PulsarCalls calls) {
                 })
                 .thenCompose(isComplete -> {
                     boolean isOpenInTopic = log.kind() != LogKind.PENDING_ACKS
-                            && transactions.stream()
+                            && traces.seen().stream()
                                     .anyMatch(each -> traces.of(each).isOpen());
                     return (isOpenInTopic ? isTerminated(log.asTopic()) : CompletableFuture.completedFuture(false))
                             .thenApply(isTerminated -> new Read(log.kind(), traces, isTerminated, isComplete));
@@ -144,19 +145,28 @@ public record UnloadedLogs(PulsarService broker, PulsarCalls calls) {
     /** @param isComplete false if entries are lost that no operator has skipped */
     public record Read(LogKind kind, Traces traces, boolean isTerminated, boolean isComplete) {
 
+        /** The wanted transactions of which the log has anything. */
+        public Set<TxnId> seen() {
+            return traces.seen();
+        }
+
+        public Optional<TxnId> anyOtherOpen() {
+            return traces.anyOtherOpen();
+        }
+
         public Set<Fact> facts(TxnId transaction) {
             Trace trace = traces.of(transaction);
             return kind == LogKind.PENDING_ACKS ? trace.inSubscription() : trace.inTopic(isTerminated);
         }
     }
 
-    /** Whether its coordinator's log has the transaction open and not in doubt. False if that cannot be read. */
-    public CompletableFuture<Boolean> wouldTimeOut(TxnId transaction) {
-        return openBeforeLastSkip(transaction.mostBits(), Optional.of(LogPosition.EARLIEST))
-                .thenApply(open -> open.isComplete()
-                        && open.all().contains(transaction)
-                        && !open.earlier().contains(transaction))
-                .exceptionally(unreadable -> false);
+    /** The transactions that a coordinator's log has open and not in doubt. None if that cannot be read. */
+    public CompletableFuture<Set<TxnId>> timingOut(long coordinator) {
+        return openBeforeLastSkip(coordinator, Optional.of(LogPosition.EARLIEST))
+                .<Set<TxnId>>thenApply(open -> open.isComplete()
+                        ? Sets.difference(Set.copyOf(open.all()), Set.copyOf(open.earlier()))
+                        : Set.of())
+                .exceptionally(unreadable -> Set.of());
     }
 
     /** The transactions of a coordinator that have not ended, by number. Fails if the log cannot be read to its end. */

@@ -278,7 +278,7 @@ final class TrackedTransaction {
                 .filter(TopicName::isValid)
                 .toList();
         boolean giveUp = participants.stream().anyMatch(Participant::deleted);
-        TransactionEvidence all = evidence.andOpenIn(holders);
+        TransactionEvidence all = evidence.andOpenIn(holders).and(TransactionEvidence.doubtsOf(id, holders));
         Ruling ruling = all.ruling();
         EndCommands ends = ruling.commandParts(TxnIds.fromPulsar(id), topics, giveUp);
         return new HangingReport.Hanging(
@@ -289,17 +289,14 @@ final class TrackedTransaction {
                 participants,
                 ends.commands(),
                 Fact.names(all.facts()),
+                Fact.hints(all.facts()),
                 ruling.reason(),
                 ruling.outcome().toString(),
                 Stream.concat(EndAdvice.of(ruling).unexamined().stream(), EndAdvice.of(ruling).warning().stream())
                         .toList(),
                 new HangingReport.CommandParts(
-                        ends.decisions(),
-                        ends.topics(),
-                        ends.giveUp(),
-                        ends.search(),
-                        ends.confirmed(),
-                        ends.previews()),
-                false);
+                        ends.decisions(), ends.topics(), ends.giveUp(), false, ends.confirmed(), ends.previews()),
+                false,
+                null);
     }
 }

@@ -44,17 +44,43 @@ public record Ending(
 
     /** Throws or fails with a {@link Refusal}. */
     public CompletableFuture<?> run(long now) {
-        refuseIfUnsafe();
-        if (found.coordinatorAnswer() instanceof CoordinatorAnswer.Forgotten
+        return run(retirement(now));
+    }
+
+    Retirement retirement(long now) {
+        return id -> new UnassignedIds(coordinators, id.getMostSigBits(), List.of(id.getLeastSigBits())).retire(now);
+    }
+
+    /** Whether {@link #run} gets as far as its {@link Retirement}. */
+    boolean retiresId() {
+        try {
+            refuseIfUnsafe();
+            return !isUnheardOf() && needsRetirement();
+        } catch (Refusal refused) {
+            return false;
+        }
+    }
+
+    private boolean needsRetirement() {
+        return found.coordinatorAnswer().isUnassigned() && ruling().claimsId(decision);
+    }
+
+    private boolean isUnheardOf() {
+        return found.coordinatorAnswer() instanceof CoordinatorAnswer.Forgotten
                 && !ruling().isOpen()
                 && found.holders().isEmpty()
-                && ruling().decision().isEmpty()) {
+                && ruling().decision().isEmpty();
+    }
+
+    CompletableFuture<?> run(Retirement retirement) {
+        refuseIfUnsafe();
+        if (isUnheardOf()) {
             // Perhaps a mistyped id, which must not get a decision.
             return found.coordinatorAnswer().isUnassigned() && !ruling().isScalable()
                     ? refuseUnassigned()
                     : CompletableFuture.completedFuture(null);
         }
-        return store(now)
+        return store(retirement)
                 .thenCompose(stored -> found.coordinatorAnswer() instanceof CoordinatorAnswer.Here here
                         ? endInCoordinator(here)
                         : CompletableFuture.completedFuture(null))
@@ -75,10 +101,8 @@ public record Ending(
     }
 
     /** Retires an unassigned id first, or the decision would bind a future transaction with this id. */
-    CompletableFuture<Void> store(long now) {
-        return found.coordinatorAnswer().isUnassigned() && ruling().claimsId(decision)
-                ? new UnassignedId(coordinators, id()).retire(now).thenCompose(retired -> storeDecision())
-                : storeDecision();
+    CompletableFuture<Void> store(Retirement retirement) {
+        return needsRetirement() ? retirement.retire(id()).thenCompose(retired -> storeDecision()) : storeDecision();
     }
 
     /** Another command may have stored its decision since the examination. */
@@ -122,7 +146,7 @@ public record Ending(
         if (found.coordinatorAnswer() instanceof CoordinatorAnswer.NotKnown answer) {
             throw new Refusal(503, "it is not known whether the coordinator has the transaction: " + answer.reason());
         }
-        if (found.coordinatorAnswer() instanceof CoordinatorAnswer.Elsewhere) {
+        if (found.isElsewhere()) {
             throw new Refusal(409, "a coordinator on another broker has the transaction; end it there first");
         }
         refuseIfRuledOut();
@@ -156,7 +180,7 @@ public record Ending(
         CompletableFuture<List<Participant>> all = released.thenCompose(first -> here.status() == Status.OPEN
                 ? Stages.forEach(unlisted, 1, each -> search.participants().register(id(), each))
                         .thenCompose(registered -> update(TxnStatus.OPEN, ending))
-                        .thenCompose(decided -> search.participants().of(here.transaction()))
+                        .thenCompose(decided -> search.participants().of(here.transaction(), 0))
                 : CompletableFuture.completedFuture(known));
         return all.thenCompose(listed -> sendToTopics(listed).thenCompose(sent -> sendToSubscriptions(listed)))
                 .thenCompose(sent -> update(ending, ended))

@@ -99,11 +99,10 @@ public record InDoubtCommands(
                                 return LossPreviews.super.end(id, transaction, commit);
                             }
                             TxnID parsed = Requests.transaction(transaction);
-                            // The commit of a topic's messages is allowed without a complete search.
-                            Duration wait = commit && LogKind.of(id) != LogKind.COORDINATOR
-                                    ? previewTimeout
-                                    : search.calls().timeout();
-                            return searches.progress(TxnIds.fromPulsar(parsed), Set.of(), wait)
+                            return searches.progress(
+                                            TxnIds.fromPulsar(parsed),
+                                            Set.of(),
+                                            search.calls().timeout())
                                     .thenCompose(searched -> examine(parsed, searched)
                                             .thenCompose(found -> LogKind.of(id) == LogKind.COORDINATOR
                                                     ? ending(found, searched.found(), decision)
@@ -151,7 +150,7 @@ public record InDoubtCommands(
                             + " the transaction that gets the id; use the command that find-hanging prints");
         }
         boolean hasEnded = facts.contains(Fact.FORGOTTEN) || facts.contains(Fact.ERASED);
-        return (hasEnded ? ending.store(clock.millis()) : CompletableFuture.completedFuture(null))
+        return (hasEnded ? ending.store(ending.retirement(clock.millis())) : CompletableFuture.completedFuture(null))
                 .thenCompose(stored -> doubts.end(log, found.transaction().toString(), decision == Decision.COMMIT)
                         .exceptionally(failure -> {
                             throw Causes.unwrap(failure) instanceof IllegalStateException refused

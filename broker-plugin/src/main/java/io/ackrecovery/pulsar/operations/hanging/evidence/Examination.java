@@ -2,7 +2,6 @@ package io.ackrecovery.pulsar.operations.hanging.evidence;
 
 import io.ackrecovery.admin.hanging.EndPreview;
 import io.ackrecovery.admin.hanging.Participant;
-import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.operations.advice.EndAdvice;
 import io.ackrecovery.operations.hanging.Fact;
 import io.ackrecovery.operations.hanging.Ruling;
@@ -14,12 +13,9 @@ import io.ackrecovery.pulsar.operations.hanging.access.LoadedSubscription;
 import io.ackrecovery.pulsar.operations.hanging.access.ParticipantLocks;
 import io.ackrecovery.store.internal.Decision;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pulsar.client.api.transaction.TxnID;
 
@@ -28,7 +24,6 @@ import org.apache.pulsar.client.api.transaction.TxnID;
  *
  * @param holders where the transaction is open in this broker
  * @param stuck the holders whose lock is not released
- * @param kept the other transactions of the holders that no low-water mark ends
  */
 public record Examination(
         TxnID transaction,
@@ -36,51 +31,24 @@ public record Examination(
         NamedTopics topics,
         List<LoadedParticipant> holders,
         List<LoadedParticipant> stuck,
-        Set<TxnID> kept,
+        LoadedParticipant.Others others,
         TransactionEvidence evidence) {
-
-    /** The search is limited, and most subscriptions of a topic have no part in the transaction. */
-    private static final Comparator<LoadedParticipant> TOPICS_FIRST =
-            Comparator.comparing(LoadedSubscription.class::isInstance);
-
-    /** Loads the named topics, but no coordinator. */
-    public static CompletableFuture<Examination> of(
-            TxnID transaction, List<String> names, Coordinators coordinators, EvidenceSearch search, long now) {
-        return NamedTopics.load(search.participants(), names)
-                .thenCompose(topics -> coordinators.find(transaction).thenCompose(coordinatorAnswer -> {
-                    // After the answer: a coordinator forgets a healthy transaction after its participants end it.
-                    List<LoadedParticipant> holders = LoadedParticipant.byTransaction(coordinators.broker())
-                            .getOrDefault(transaction, List.of());
-                    if (!topics.ready().stream().allMatch(LoadedParticipant::isReady)) {
-                        throw new Refusal(503, "a topic was unloaded meanwhile; repeat the command");
-                    }
-                    List<LoadedParticipant> logs = Stream.concat(
-                                    holders.stream(), topics.ready().stream().sorted(TOPICS_FIRST))
-                            .distinct()
-                            .toList();
-                    CompletableFuture<Set<TxnID>> kept = search.keptOpen(holders.stream()
-                            .flatMap(holder -> holder.open().stream())
-                            .filter(other -> !other.equals(transaction))
-                            .toList());
-                    return search.run(transaction, coordinatorAnswer, logs, now)
-                            .thenApply(evidence -> evidence.and(
-                                    topics.notRecovered().isEmpty() ? Set.of() : Set.of(Fact.NOT_RECOVERED)))
-                            .thenCombine(
-                                    search.locks().stuck(holders),
-                                    (evidence, stuck) -> kept.thenApply(others -> new Examination(
-                                            transaction, coordinatorAnswer, topics, holders, stuck, others, evidence)))
-                            .thenCompose(Function.identity());
-                }));
-    }
 
     /** Without a look at the topics of this broker. */
     public Examination(TxnID transaction, CoordinatorAnswer coordinatorAnswer, TransactionEvidence evidence) {
-        this(transaction, coordinatorAnswer, NamedTopics.NONE, List.of(), List.of(), Set.of(), evidence);
+        this(
+                transaction,
+                coordinatorAnswer,
+                NamedTopics.NONE,
+                List.of(),
+                List.of(),
+                new LoadedParticipant.Others(Set.of(), false),
+                evidence);
     }
 
     /** Adds what other brokers or a search have found. */
     public Examination and(Set<Fact> facts) {
-        return new Examination(transaction, coordinatorAnswer, topics, holders, stuck, kept, evidence.and(facts));
+        return new Examination(transaction, coordinatorAnswer, topics, holders, stuck, others, evidence.and(facts));
     }
 
     /** Why no end is possible now. */
@@ -91,7 +59,7 @@ public record Examination(
                         // Some releases of Pulsar take the lock for the statistics that this reads.
                         .filter(holder -> !stuck.contains(holder))
                         .flatMap(holder -> holder
-                                .obstacle(transaction, kept)
+                                .obstacle(transaction, others)
                                 .map(reason -> "in " + holder.topic().getName() + ", " + reason)
                                 .stream()));
     }
@@ -100,8 +68,7 @@ public record Examination(
         Ruling ruling = evidence.ruling();
         List<Participant> participants = evidence.participants(transaction, holders);
         List<String> notes = new ArrayList<>();
-        if (!(coordinatorAnswer instanceof CoordinatorAnswer.Elsewhere)
-                && (!participants.isEmpty() || ruling.decision().isPresent())) {
+        if (!isElsewhere() && (!participants.isEmpty() || ruling.decision().isPresent())) {
             notes.add(ruling.reason());
         }
         // A client of the API may show only the notes.
@@ -136,6 +103,7 @@ public record Examination(
                 obstacles().toList(),
                 notes,
                 Fact.names(evidence.facts()),
+                Fact.hints(TransactionEvidence.doubtsOf(transaction, holders)),
                 ownsCoordinator,
                 coordinatorAnswer.equals(Coordinators.notLoaded()),
                 null);
@@ -163,9 +131,15 @@ public record Examination(
         if (coordinatorAnswer instanceof CoordinatorAnswer.Here) {
             return "here";
         }
-        if (coordinatorAnswer instanceof CoordinatorAnswer.Elsewhere) {
+        if (isElsewhere()) {
             return "elsewhere";
         }
         return coordinatorAnswer instanceof CoordinatorAnswer.Forgotten ? "forgotten" : "not_known";
+    }
+
+    /** Whether only another broker can say what the coordinator has. */
+    public boolean isElsewhere() {
+        return coordinatorAnswer instanceof CoordinatorAnswer.Elsewhere
+                || coordinatorAnswer instanceof CoordinatorAnswer.NotExcluded;
     }
 }

@@ -34,6 +34,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,8 @@ final class FullSearch {
     private static final int AT_ONCE = 16;
 
     private static final int MAX_UNREADABLE = 100;
+
+    private static final int MAX_OTHER_TOPICS = 10_000;
 
     private static final String LOST = "entries are lost, and were not skipped; audit prints what to do";
 
@@ -62,6 +65,8 @@ final class FullSearch {
     private final NavigableMap<String, String> unreadable = new TreeMap<>();
     private final NavigableMap<String, String> withGaps = new TreeMap<>();
     private final SortedMap<String, FoundLog> running = new TreeMap<>();
+
+    private final Map<String, TxnId> othersOpen = new HashMap<>();
 
     /** Why the search is incomplete, apart from unreadable logs. */
     private final List<String> omitted = new ArrayList<>();
@@ -230,7 +235,11 @@ final class FullSearch {
     }
 
     private void onRead(FoundLog log, UnloadedLogs.Read read) {
-        found.forEach((transaction, soFar) -> {
+        if (!done.isDone() && othersOpen.size() < MAX_OTHER_TOPICS) {
+            read.anyOtherOpen().ifPresent(other -> log.topic().ifPresent(topic -> othersOpen.put(topic, other)));
+        }
+        read.seen().forEach(transaction -> {
+            Found soFar = Objects.requireNonNull(found.get(transaction));
             Set<Fact> inLog = read.facts(transaction);
             if (!inLog.isEmpty() && !done.isDone()) {
                 soFar.facts().addAll(inLog);
@@ -281,7 +290,7 @@ final class FullSearch {
     }
 
     /** Answers when the search is done, or after this time. */
-    CompletableFuture<SearchProgress> progress(TxnId transaction, Duration wait) {
+    CompletableFuture<Searched> progress(Set<TxnId> transactions, Duration wait) {
         askedAt = clocks.monotonic();
         if (isLongAgo(progressedAt)) {
             giveUp(
@@ -291,19 +300,27 @@ final class FullSearch {
         }
         return done.copy()
                 .completeOnTimeout(null, wait.toMillis(), TimeUnit.MILLISECONDS)
-                .thenApplyAsync(none -> report(transaction, Set.of()), thread());
+                .thenApplyAsync(none -> result(transactions, Set.of()), thread());
     }
 
     /**
      * The result for a later command. A low-water mark may have aborted open messages since, and its marker may be
      * trimmed. So they count only if the command, which loads their topics, still finds them.
      */
-    SearchProgress earlierResult(TxnId transaction) {
-        return report(transaction, Set.of(Fact.MESSAGES_OPEN));
+    Searched earlierResult(Set<TxnId> transactions) {
+        return result(transactions, Set.of(Fact.MESSAGES_OPEN));
     }
 
-    private SearchProgress report(TxnId transaction, Set<Fact> outdated) {
-        Found own = Objects.requireNonNull(found.get(transaction));
+    private Searched result(Set<TxnId> transactions, Set<Fact> outdated) {
+        return new Searched(
+                report(new Found(Set.of(), new TreeMap<>()), outdated),
+                transactions.stream()
+                        .collect(Collectors.toMap(
+                                id -> id, id -> report(Objects.requireNonNull(found.get(id)), outdated))),
+                Map.copyOf(othersOpen));
+    }
+
+    private SearchProgress report(Found own, Set<Fact> outdated) {
         Set<Fact> facts = new HashSet<>(own.facts());
         facts.removeAll(outdated);
         if (!withGaps.isEmpty()) {

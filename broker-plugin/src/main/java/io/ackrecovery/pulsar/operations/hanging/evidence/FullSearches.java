@@ -26,7 +26,7 @@ public final class FullSearches {
 
     private final UnloadedLogs unloaded;
     private final Clocks clocks;
-    private final Map<TxnId, Running> running = new HashMap<>();
+    private final Map<Set<TxnId>, Running> running = new HashMap<>();
 
     /** The last complete search for an incident. */
     private @Nullable Running kept;
@@ -46,24 +46,31 @@ public final class FullSearches {
      *     caller that passes any must examine the logs of the result again
      */
     public CompletableFuture<SearchProgress> progress(TxnId transaction, Set<TxnId> incident, Duration wait) {
+        return progress(Set.of(transaction), incident, true, wait).thenApply(searched -> searched.of(transaction));
+    }
+
+    /** The same for any number of transactions. */
+    public CompletableFuture<Searched> progress(
+            Set<TxnId> transactions, Set<TxnId> incident, boolean takesEarlierResult, Duration wait) {
         running.values().removeIf(each -> each.search().isAbandoned());
         if (clocks.monotonic() > keptUntil) {
             kept = null;
         }
-        if (!running.containsKey(transaction)) {
-            if (kept != null
-                    && incident.contains(transaction)
-                    && kept.incident().contains(transaction)) {
-                return CompletableFuture.completedFuture(kept.search().earlierResult(transaction));
+        if (!running.containsKey(transactions)) {
+            if (takesEarlierResult
+                    && kept != null
+                    && incident.containsAll(transactions)
+                    && kept.incident().containsAll(transactions)) {
+                return CompletableFuture.completedFuture(kept.search().earlierResult(transactions));
             }
             if (running.size() >= MAX_SEARCHES) {
                 throw new Refusal(503, "this broker runs " + MAX_SEARCHES + " searches; repeat the command later");
             }
         }
-        Running own = running.computeIfAbsent(transaction, first -> start(transaction, incident));
-        return own.search().progress(transaction, wait).thenApply(progress -> {
-            if (progress.done()
-                    && running.remove(transaction, own)
+        Running own = running.computeIfAbsent(transactions, first -> start(transactions, incident));
+        return own.search().progress(transactions, wait).thenApply(progress -> {
+            if (progress.overall().done()
+                    && running.remove(transactions, own)
                     && own.search().isComplete()
                     && !own.incident().isEmpty()) {
                 kept = own;
@@ -73,9 +80,9 @@ public final class FullSearches {
         });
     }
 
-    private Running start(TxnId transaction, Set<TxnId> incident) {
+    private Running start(Set<TxnId> transactions, Set<TxnId> incident) {
         Set<TxnId> all = new HashSet<>(incident);
-        all.add(transaction);
+        all.addAll(transactions);
         return new Running(new FullSearch(unloaded, clocks, all).start(), incident);
     }
 }

@@ -5,11 +5,16 @@ import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.operations.hanging.access.LoadedParticipant;
 import io.ackrecovery.pulsar.operations.hanging.access.Participants;
 import io.ackrecovery.pulsar.operations.hanging.access.PulsarCalls;
+import io.ackrecovery.pulsar.topics.Namespaces;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.service.Topic;
 import org.apache.pulsar.common.naming.TopicName;
@@ -26,28 +31,58 @@ public record NamedTopics(
 
     static final NamedTopics NONE = new NamedTopics(List.of(), List.of(), List.of(), List.of());
 
-    /** Creates no topic. */
-    static CompletableFuture<NamedTopics> load(Participants participants, List<String> names) {
-        NamedTopics topics =
-                new NamedTopics(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
-        return Stages.forEach(
-                        names,
-                        PulsarCalls.AT_ONCE,
-                        name -> participants.exists(name).thenCompose(exists -> {
-                            if (exists) {
-                                return topics.loadIfOwned(participants.broker(), participants.calls(), name);
-                            }
-                            topics.missing.add(name);
-                            return CompletableFuture.completedFuture(null);
-                        }))
-                .thenApply(loaded -> topics);
+    /** Creates no topic. Returns a function from some of the names to their topics, which throws if one has not loaded. */
+    static CompletableFuture<Function<List<String>, NamedTopics>> loadEach(
+            Participants participants, List<String> names) {
+        Map<String, CompletableFuture<NamedTopics>> loads = new ConcurrentHashMap<>();
+        return Stages.forEach(names, PulsarCalls.AT_ONCE, name -> {
+                    CompletableFuture<NamedTopics> load = load(participants, name);
+                    loads.put(name, load);
+                    return load.handle((loaded, failure) -> name);
+                })
+                .thenApply(all -> some -> {
+                    NamedTopics sum = empty();
+                    some.forEach(name ->
+                            sum.add(Objects.requireNonNull(loads.get(name)).getNow(NONE)));
+                    return sum;
+                });
     }
 
-    /** The lookup gives the topic an owner if it has none. */
+    private static NamedTopics empty() {
+        return new NamedTopics(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    }
+
+    private void add(NamedTopics more) {
+        examined.addAll(more.examined);
+        missing.addAll(more.missing);
+        ready.addAll(more.ready);
+        notRecovered.addAll(more.notRecovered);
+    }
+
+    private static CompletableFuture<NamedTopics> load(Participants participants, String name) {
+        NamedTopics topic = empty();
+        return participants
+                .exists(name)
+                .thenCompose(exists -> {
+                    if (exists) {
+                        return topic.loadIfOwned(participants.broker(), participants.calls(), name);
+                    }
+                    topic.missing.add(name);
+                    return CompletableFuture.completedFuture(null);
+                })
+                .thenApply(loaded -> topic);
+    }
+
+    private static CompletableFuture<?> requireOwner(PulsarService broker, PulsarCalls calls, String name) {
+        // The lookup gives the topic an owner.
+        return calls.make(() -> Namespaces.ownerOf(broker, TopicName.get(name)))
+                .thenCompose(owner -> owner.isPresent()
+                        ? CompletableFuture.completedFuture(name)
+                        : calls.make(() -> broker.getAdminClient().lookups().lookupTopicAsync(name)));
+    }
+
     private CompletableFuture<Void> loadIfOwned(PulsarService broker, PulsarCalls calls, String name) {
-        return calls.make(() -> broker.getAdminClient()
-                        .lookups()
-                        .lookupTopicAsync(name)
+        return calls.make(() -> requireOwner(broker, calls, name)
                         .thenCompose(owner -> broker.getNamespaceService().isServiceUnitOwnedAsync(TopicName.get(name)))
                         .thenCompose(isOwned -> isOwned
                                 ? broker.getBrokerService().getTopicIfExists(name)

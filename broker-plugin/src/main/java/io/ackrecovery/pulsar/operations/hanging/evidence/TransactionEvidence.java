@@ -4,6 +4,7 @@ import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.operations.hanging.Fact;
 import io.ackrecovery.operations.hanging.Ruling;
 import io.ackrecovery.operations.hanging.Trace;
+import io.ackrecovery.pulsar.operations.hanging.access.LoadedBuffer;
 import io.ackrecovery.pulsar.operations.hanging.access.LoadedParticipant;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.commons.lang3.tuple.Pair;
 import org.apache.pulsar.client.api.transaction.TxnID;
@@ -57,6 +59,15 @@ public record TransactionEvidence(Set<Fact> facts, List<Participant> listed, Lis
                 .filter(holder -> logs(search -> true).noneMatch(holder.describe("holds it")::hasNameOf))
                 .flatMap(holder -> holder.facts(new Trace(true, Set.of())).stream())
                 .toList());
+    }
+
+    /** The hints on whether the topics among the holders have the transaction in doubt. */
+    public static Set<Fact> doubtsOf(TxnID transaction, List<LoadedParticipant> holders) {
+        return holders.stream()
+                .flatMap(holder -> holder instanceof LoadedBuffer topic
+                        ? Stream.of(Fact.ofTopic(topic.isInDoubt(transaction)))
+                        : Stream.empty())
+                .collect(Collectors.toSet());
     }
 
     Stream<Participant> logs(Predicate<MarkerSearch.Result> condition) {

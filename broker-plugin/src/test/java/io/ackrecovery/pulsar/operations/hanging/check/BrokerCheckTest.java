@@ -474,7 +474,8 @@ class BrokerCheckTest {
         HangingReport report = checks(1);
 
         assertThat(report.pending()).isZero();
-        assertThat(report.transactions().get(0).commands()).hasSize(2).allMatch(each -> each.contains("--search"));
+        assertThat(report.transactions().get(0).commands()).hasSize(2);
+        assertThat(report.transactions().get(0).warnings().toString()).contains("not all logs were searched");
         searchFinds(TransactionEvidence.of(Set.of(Fact.FORGOTTEN, Fact.COMMIT_MARKER)));
         assertThat(checks(4).transactions().get(0).commandParts().decisions()).containsExactly("commit");
     }

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyBoolean;
+import static org.mockito.ArgumentMatchers.anyInt;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
@@ -68,7 +69,7 @@ class EndingTest {
         when(coordinators.exists(0)).thenReturn(completedFuture(true));
         when(coordinators.stats(0)).thenReturn(completedFuture(Optional.empty()));
         when(participants.broker()).thenReturn(broker);
-        when(participants.of(any())).thenReturn(completedFuture(listed));
+        when(participants.of(any(), anyInt())).thenReturn(completedFuture(listed));
         when(participants.register(any(), any()))
                 .thenAnswer(call -> step("register").thenRun(() -> listed.add(call.getArgument(1))));
         when(participants.end(any(), any(), any()))

@@ -25,11 +25,13 @@ class FirstMessagesTest {
                 List.of(),
                 List.of(),
                 List.of(),
+                List.of(),
                 "no log has a decision",
                 "undecided",
                 List.of(),
                 new HangingReport.CommandParts(List.of(), List.of(), false, false, false, List.of()),
-                false);
+                false,
+                null);
         HangingReport report = new HangingReport(null, null, 1, List.of(hanging), List.of(), false);
 
         assertThat(new FirstMessages(Runnable::run, InstantSource.system()).addTo(report, () -> Map.of(id, List.of())))

@@ -96,7 +96,7 @@ class FullSearchTest {
     }
 
     private static SearchProgress progress(FullSearch search) {
-        return search.progress(ID, Duration.ZERO).join();
+        return search.progress(Set.of(ID), Duration.ZERO).join().of(ID);
     }
 
     private FullSearch start(int topics, boolean areOffloaded) {
@@ -117,6 +117,7 @@ class FullSearchTest {
         when(withOffloader.readLast(any(), anyLong(), any(), any())).thenReturn(completedFuture(true));
         when(withMarker.facts(ID)).thenReturn(Set.of(Fact.COMMIT_MARKER));
         UnloadedLogs.Read unfinished = mock(UnloadedLogs.Read.class);
+        List.of(withMarker, unfinished).forEach(read -> when(read.seen()).thenReturn(Set.of(ID)));
         when(unfinished.facts(ID)).thenReturn(Set.of(Fact.MESSAGES_OPEN));
         UnloadedLogs unloaded = mock(UnloadedLogs.class);
         when(unloaded.calls()).thenReturn(new PulsarCalls(Runnable::run, Duration.ofSeconds(10)));

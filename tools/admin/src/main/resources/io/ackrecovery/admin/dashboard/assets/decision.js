@@ -1,94 +1,27 @@
-// The dialog that previews the commit or abort of the transaction that the address names, and carries it out.
+// The dialog that previews the end of the transaction that the address names, or of all decided ones, and asks for it.
 
 import {fromList} from "./address.js";
 import {byId, keepFocus, setText} from "./elements.js";
-import {acceptedEnds, cannotEnd, commitWaitsFor, Ending, leftIn} from "./ending.js";
-import {caution, element, headedList, link, paragraphs} from "./finding.js";
-import {shortName} from "./format.js";
+import {ALL_DECIDED, ENDS, runCommand} from "./ends.js";
+import {button, caution, element, link, paragraphs, withClass} from "./finding.js";
+import {plural} from "./format.js";
+import {isOver, reportElements} from "./report.js";
 import {SentEnds} from "./sent.js";
-import {effect, END_LABELS, endButton, evidenceText, originTexts, participantText} from "./transaction.js";
+import {END_LABELS, endButton} from "./transaction.js";
 
-const ENDED = {commit: "committed", abort: "aborted"};
+const count = (report, ...states) => report.transactions.filter(({state}) => states.includes(state)).length;
+const needsLoad = (report) => count(report, "coordinator_unloaded") > 0;
+const canSend = ({refusal, loss}) => !refusal || loss !== null;
 
-const LOAD = "Its coordinator is not loaded, so its decision is not known. When you load it, Pulsar aborts all its transactions that have timed out.";
-
-function facts({participants, notRecovered, abortedIn, firstMessage, searched, ruling, obstacle, isCoordinatorUnloaded}) {
+/** A box for each cost. One that is not required asks for more than the plain end. */
+function consents({refusal, risks, loss}) {
+  const box = (text, name, required) =>
+    withClass("consent", element("label", Object.assign(element("input"), {type: "checkbox", name, required}), text));
   return [
-    ...(obstacle ? [] : [element("p", element("b", effect(participants)))]),
-    ...paragraphs(originTexts(firstMessage)),
-    ...headedList("Topics and subscriptions", [...participants, ...notRecovered].map(participantText)),
-    ...headedList("Aborted in", abortedIn.map(shortName)),
-    ...headedList("Not searched", searched.unreadable),
-    ...headedList("The search passed over lost entries", searched.withGaps),
-    ...(isCoordinatorUnloaded ? [] : [element("h3", "Evidence"), ...paragraphs([evidenceText(ruling), ...ruling.advice.notes])]),
+    ...risks.map((risk) => box(`I accept this: ${risk}`, "risk", true)),
+    ...(loss === null ? [] : [box(`${refusal ? "End it although messages can be lost" : "Optional, although messages can be lost"}: ${loss}`, "loss", refusal !== null)]),
   ];
 }
-
-/** What the user agrees to. If it has changed since the preview, the end is not sent. */
-function consequences({participants, ruling: {advice}, isCoordinatorUnloaded}, end) {
-  if (isCoordinatorUnloaded) {
-    return [LOAD];
-  }
-  const leftOut = participants.filter(cannotEnd).map(shortName);
-  return [
-    `${advice[end].action} ${advice[end].effect} This cannot be undone.`,
-    ...(leftOut.length > 0 ? [`It ends without what is deleted or terminated: ${leftOut.join(", ")}.`] : []),
-    ...advice[end].cautions.map(caution),
-  ];
-}
-
-const agreement = (found, end) => JSON.stringify([consequences(found, end), found.ruling.outcome, found.participants.map(shortName).sort()]);
-
-const offeredEnds = (found) => acceptedEnds(found.ruling).filter((end) => end !== "commit" || commitWaitsFor(found).length === 0);
-
-/** Why the page does not send this end, or lacks one to choose; empty otherwise. */
-function refusal(found, end) {
-  const {obstacle, ruling, isCoordinatorUnloaded} = found;
-  if (obstacle || isCoordinatorUnloaded) {
-    return obstacle;
-  }
-  const accepted = acceptedEnds(ruling);
-  if (end !== "abort" && accepted.includes("commit") && commitWaitsFor(found).length > 0) {
-    return `It cannot be committed yet. ${leftIn(commitWaitsFor(found))}`;
-  }
-  if (!end) {
-    return accepted.length > 0 ? "" : "No end is safe now.";
-  }
-  if (!accepted.includes(end)) {
-    return `It cannot be ${ENDED[end]}: ${ruling[end].refusal ?? ruling.reason}.`;
-  }
-  return ruling.idMayBeReused ? `Both ends may be wrong, so the page sends none. Follow ${ruling.advice.section}.` : "";
-}
-
-function result(transaction, {ruling, facts: known, notRecovered, abortedIn}, end) {
-  if (notRecovered.length > 0) {
-    return `Transaction ${transaction} is ${ENDED[end]} only in part. ${leftIn(notRecovered)}`;
-  }
-  if (ruling.outcome === "conflict") {
-    const where = abortedIn.length > 0 ? ` It was aborted in ${abortedIn.map(shortName).join(", ")}.` : "";
-    return `Transaction ${transaction} has ended, and is committed only in part: ${ruling.reason}.${where}`;
-  }
-  const mayRemain = ruling.unexamined && !known.includes("searched_all") && !known.includes("never_assigned");
-  return `Transaction ${transaction} is ${ENDED[end]}${known.includes("terminated") ? " without its terminated topics" : ""}`
-    + (ruling.unexamined ? " where it was found." : ".")
-    + (mayRemain ? " Topics that are not loaded may still hold it: bin/ack-recovery audit reads them." : "");
-}
-
-/** Resolves to the outcome for SentEnds. */
-async function send(ending, transaction, found, end) {
-  try {
-    if (found.isCoordinatorUnloaded) {
-      await ending.loadCoordinator(found, end);
-      return {text: "Its coordinator is loaded."};
-    }
-    const ended = await ending.end(found, end);
-    return {ended, text: result(transaction, ended, end)};
-  } catch (failure) {
-    return {text: failureText(ending, failure)};
-  }
-}
-
-const failureText = ({hasBegun}, {message}) => `${hasBegun ? "It may have ended only in part. The preview shows what is left." : "Nothing was ended."} ${message}`;
 
 /** One showing of the dialog. An answer that comes after it draws nothing. */
 class Showing {
@@ -98,7 +31,9 @@ class Showing {
   #signal;
   /** commit, abort, or empty until the user chooses. */
   #end;
-  #found = null;
+  #report = null;
+  /** What the report has answered. */
+  #asked;
   #isBusy = true;
   #isSending = false;
   #hasEnded = false;
@@ -109,7 +44,19 @@ class Showing {
     this.#sent = sent;
     this.#view = view;
     this.#signal = signal;
-    this.#end = Object.hasOwn(ENDED, view.step) ? view.step : "";
+    this.#end = ENDS.includes(view.step) ? view.step : "";
+  }
+
+  get #isAll() {
+    return this.#view.transaction === ALL_DECIDED;
+  }
+
+  get #choices() {
+    return this.#hasEnded ? [] : this.#report?.detail?.choices ?? [];
+  }
+
+  get #choice() {
+    return this.#choices.find(({end}) => end === this.#end);
   }
 
   /** An end whose result was not seen comes before a new preview. */
@@ -118,54 +65,67 @@ class Showing {
     return unseen ? this.#follow(unseen) : this.preview();
   }
 
-  async preview(before = "") {
+  async preview(before = "", more = {}) {
     const {commandsRefused} = this.#page.access;
+    const broker = this.#report?.broker;
+    this.#asked = this.#command();
     this.#isBusy = true;
+    this.#hasEnded = false;
     this.#drawBody();
+    this.#say("Asking the brokers …");
     try {
       if (commandsRefused) {
-        throw new Error(`You can only read here: ${commandsRefused}.`);
+        throw new Error(`There is no preview. You can only read here: ${commandsRefused}.`);
       }
-      this.#show(await this.#examine(this.#newEnding()), before);
+      this.#show(await this.#run({...this.#asked, ...more}, broker), before);
     } catch (failure) {
-      this.#show(null, `${before} There is no preview. ${failure.message}`);
+      this.#show(null, `${before} ${failure.message}`);
     }
   }
 
-  /** Examines the transaction again, because the preview can be old. */
-  async confirm() {
-    const ending = this.#newEnding();
-    const end = this.#end;
-    this.#isBusy = true;
-    try {
-      const found = await this.#examine(ending);
-      this.#signal.throwIfAborted();
-      if (refusal(found, end) || agreement(found, end) !== agreement(this.#found, end)) {
-        this.#show(found, "Nothing was sent, because the transaction has changed.");
-        this.#page.hanging.poll();
-      } else {
-        const {transaction} = this.#view;
-        await this.#follow(this.#sent.add(transaction, found, end, send(ending, transaction, found, end)));
-      }
-    } catch (failure) {
-      if (!this.#signal.aborted) {
-        await this.preview(failureText(ending, failure));
-      }
+  #command() {
+    if (this.#isAll) {
+      return {allDecided: true};
     }
+    const {transaction, topic, topics} = this.#view;
+    const known = [...this.#page.hanging.find(transaction)?.participants ?? [], ...this.#report?.detail?.participants ?? []];
+    const names = [topic, ...fromList(topics), ...known.filter(({deleted}) => !deleted).map((each) => each.topic)];
+    // The consent names what is given up.
+    return {transactions: [transaction], topics: [...new Set(names)].filter(Boolean), giveUp: true};
   }
 
-  async #follow({found, end, outcome}) {
-    this.#found = found;
+  #run(command, broker) {
+    return runCommand(this.#page.access, command, {broker, isWanted: () => !this.#signal.aborted, progress: (text) => this.#say(text)});
+  }
+
+  /** The broker examines everything again, and ends nothing unless it finds what the preview has shown. */
+  confirm() {
+    const report = this.#report;
+    const decision = this.#isAll ? {} : {decision: this.#end};
+    if (needsLoad(report)) {
+      return this.preview("", {...decision, loadCoordinator: true});
+    }
+    const loss = byId("transaction-step").querySelector("[name=loss]:checked") ? {acceptLoss: true, search: report.search !== null} : {};
+    const outcome = this.#run({...this.#asked, ...decision, ...loss, confirmed: true, agreement: report.agreement}, report.broker)
+      .then((result) => ({result, text: result.summary}), (failure) => ({text: failure.message}));
+    return this.#follow(this.#sent.add(this.#view.transaction, report, this.#end, outcome));
+  }
+
+  async #follow({preview, end, outcome}) {
+    this.#report = preview;
     this.#end = end;
+    this.#isBusy = true;
     this.#isSending = true;
     this.#drawBody();
     this.#say("Sending …");
-    const {ended, text} = await outcome;
+    const {result, text} = await outcome;
     this.#isSending = false;
-    if (ended) {
+    if (result && (this.#isAll ? result.agreement === preview.agreement : isOver(result))) {
       this.#hasEnded = true;
-      this.#show(ended, text);
+      this.#show(result, text);
     } else if (!this.#signal.aborted) {
+      // The broker of the preview may be gone.
+      this.#report = {...preview, broker: ""};
       await this.preview(text);
     }
     if (!this.#signal.aborted) {
@@ -173,47 +133,86 @@ class Showing {
     }
   }
 
-  #newEnding() {
-    return new Ending(this.#page.access, this.#view.transaction, this.#signal, (text) => this.#say(text));
-  }
-
-  #examine(ending) {
-    const {hanging} = this.#page;
-    const {transaction, topic, topics} = this.#view;
-    const known = [...hanging.find(transaction)?.participants ?? [], ...this.#found?.participants ?? []].filter(({deleted}) => !deleted);
-    return ending.examine([topic, ...fromList(topics), ...known.map((each) => each.topic)].filter(Boolean), hanging.incident);
-  }
-
   #say(text) {
     this.#message = text;
     this.drawCommands();
   }
 
-  #show(found, text) {
-    this.#found = found;
+  #show(report, text) {
+    this.#report = report;
     this.#isBusy = false;
     this.#drawBody();
-    this.#say([text, found && !this.#hasEnded && refusal(found, this.#end)].filter(Boolean).join(" ").trim());
+    this.#say([...new Set([text.trim(), report && this.#verdict()])].filter(Boolean).join(" "));
+  }
+
+  /** What the report says, or why the chosen end needs more than the button. */
+  #verdict() {
+    if (this.#choices.length === 0) {
+      return needsLoad(this.#report) && !this.#isAll && this.#end !== "" ? "" : this.#report.summary;
+    }
+    if (this.#choice) {
+      return this.#choice.refusal ? `${this.#choice.refusal}.` : "";
+    }
+    return this.#choices.some(canSend) ? "" : `No end is possible now. ${this.#choices[0].refusal}.`;
+  }
+
+  /** What the user agrees to; empty if the button can send nothing. */
+  #step() {
+    const report = this.#report;
+    if (report === null || this.#hasEnded || (this.#end === "" && !this.#isAll)) {
+      return [];
+    }
+    const heading = element("h3", this.#isAll ? "End them?" : `${END_LABELS[this.#end]} it?`);
+    if (needsLoad(report)) {
+      return [heading, ...paragraphs([report.transactions.find(({state}) => state === "coordinator_unloaded").reason])];
+    }
+    if (this.#isAll) {
+      return count(report, "open", "obstructed") === 0 ? []
+        : [heading, ...paragraphs(["Each gets the end that the evidence proves, and the others stay as they are. This cannot be undone."])];
+    }
+    if (!this.#choice || !canSend(this.#choice)) {
+      return [];
+    }
+    const {section, [this.#end]: {action, effect, cautions}} = report.detail.ruling.advice;
+    return [heading, ...paragraphs([`${this.#choice.offered ? `${action} ` : ""}${effect} This cannot be undone.`, ...cautions.map(caution)]),
+      link(section), ...consents(this.#choice)];
+  }
+
+  /** The buttons other than that of the chosen end. An end that the list offers needs no second button. */
+  #others(hasStep) {
+    const {address, recoveries} = this.#page;
+    const report = this.#report;
+    const stopped = report?.detail?.stopped;
+    if (stopped) {
+      return [button("Open its recovery …", () =>
+        address.open("recovery", {id: stopped.id, node: recoveries.find(({id, phase}) => id === stopped.id && phase === "stopped")?.node ?? ""}))];
+    }
+    const ends = report?.detail && needsLoad(report) && !hasStep ? ENDS
+      : this.#choices.filter((each) => each.end !== this.#end && canSend(each) && !(hasStep && each.offered && this.#choice.offered)).map(({end}) => end);
+    return ends.map((end) => endButton(this.#view.transaction, end, (same, step) => address.set({step})));
   }
 
   #drawBody() {
     if (this.#signal.aborted) {
       return;
     }
-    const found = this.#found;
-    const end = this.#end;
-    const {transaction} = this.#view;
-    setText(byId("transaction-title"), `Transaction ${transaction}`);
-    const offersEnd = found !== null && !this.#hasEnded && !found.obstacle;
-    const ends = !offersEnd ? [] : found.isCoordinatorUnloaded ? Object.keys(ENDED) : offeredEnds(found);
-    byId("transaction-facts").replaceChildren(...(found === null ? [] : this.#hasEnded ? afterwards(found, end) : facts(found)));
-    byId("transaction-step").hidden = !ends.includes(end);
-    if (ends.includes(end)) {
-      byId("transaction-step").replaceChildren(element("h3", `${END_LABELS[end]} it?`),
-        ...paragraphs(consequences(found, end)), link(found.ruling.advice.section));
+    const step = this.#step();
+    setText(byId("transaction-title"), this.#isAll ? "All decided transactions" : `Transaction ${this.#view.transaction}`);
+    byId("transaction-facts").replaceChildren(...(this.#report === null ? [] : reportElements(this.#report)));
+    byId("transaction-step").hidden = step.length === 0;
+    byId("transaction-step").replaceChildren(...step);
+    byId("transaction-ends").replaceChildren(...(this.#isSending ? [] : this.#others(step.length > 0)));
+  }
+
+  #confirmLabel() {
+    const report = this.#report;
+    if (report && needsLoad(report)) {
+      return this.#isAll ? "Load the coordinators" : "Load its coordinator";
     }
-    const choose = (same, step) => this.#page.address.set({step});
-    byId("transaction-ends").replaceChildren(...(ends.includes(end) ? [] : ends.map((other) => endButton(transaction, other, choose))));
+    if (this.#isAll) {
+      return report ? `End ${plural(count(report, "open", "obstructed"), "transaction", "transactions")}` : "End the transactions";
+    }
+    return `${END_LABELS[this.#end] ?? "End"} transaction ${this.#view.transaction}`;
   }
 
   drawCommands() {
@@ -221,32 +220,28 @@ class Showing {
       return;
     }
     const {access, connection} = this.#page;
-    const found = this.#found;
-    const waits = found !== null && !this.#hasEnded && this.#end !== "" && refusal(found, this.#end) === "";
+    const step = byId("transaction-step");
     const confirm = byId("confirm-end");
     // It keeps its place until the preview has come, so that Cancel does not move under the pointer.
-    confirm.hidden = !waits && !(this.#isBusy && this.#end !== "");
-    confirm.disabled = this.#isBusy || connection.isStale || access.commandsRefused !== "";
-    setText(confirm, found?.isCoordinatorUnloaded ? "Load its coordinator" : `${END_LABELS[this.#end] ?? "End"} transaction ${this.#view.transaction}`);
-    byId("preview-end-again").hidden = this.#isBusy || (found !== null && (this.#hasEnded || !(found.obstacle || commitWaitsFor(found).length > 0)));
+    confirm.hidden = step.hidden && !(this.#isBusy && (this.#end !== "" || this.#isAll));
+    confirm.disabled = this.#isBusy || connection.isStale || access.commandsRefused !== "" || step.querySelector(":required:not(:checked)") !== null;
+    setText(confirm, this.#confirmLabel());
+    const isFinished = this.#report !== null && (isOver(this.#report) || (this.#hasEnded && !this.#report.failed));
+    byId("preview-end-again").hidden = this.#isBusy || isFinished || (!step.hidden && !this.#choice?.refusal && !this.#choice?.risks.length);
     byId("cancel-end").disabled = this.#isSending;
     setText(byId("cancel-end"), confirm.hidden ? "Close" : "Cancel");
     setText(byId("transaction-message"), this.#message);
+    byId("transaction-message").classList.toggle("success", !this.#isBusy && isFinished && !this.#report.failed);
     if (!byId("token-dialog").open) {
       keepFocus(byId("transaction-message"), byId("transaction-title"));
     }
   }
 }
 
-/** What the end has done, and the cautions that outlast it. */
-function afterwards({ruling: {advice}}, end) {
-  return paragraphs([advice[end].effect, ...advice[end].lastingCautions.map(caution)]);
-}
-
 /**
  * Returns a function that draws the buttons again, after a change of the user's rights or of the connection.
  *
- * @param page {access, address, changes, connection, hanging}
+ * @param page {access, address, changes, connection, hanging, recoveries}
  */
 export function offerDecisions(page) {
   const sent = new SentEnds(page);
@@ -255,8 +250,10 @@ export function offerDecisions(page) {
     showing = new Showing(page, sent, view, signal);
     showing.start();
   });
+  byId("end-decided").addEventListener("click", () => page.address.open("transaction", {transaction: ALL_DECIDED}));
   byId("confirm-end").addEventListener("click", () => showing.confirm());
   byId("preview-end-again").addEventListener("click", () => showing.preview());
+  byId("transaction-step").addEventListener("change", () => showing.drawCommands());
   byId("transaction-dialog").addEventListener("close", () => keepFocus(byId("hanging").querySelector("summary"), byId("title")));
   return () => showing?.drawCommands();
 }

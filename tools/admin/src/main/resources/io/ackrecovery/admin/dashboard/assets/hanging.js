@@ -1,7 +1,7 @@
 // The hanging transactions of all brokers. Each is one item, with the facts of every broker that lists it.
 
 import {byId, setChildren, setText, showText} from "./elements.js";
-import {acceptedEnds, distinct, earliest, rulingUrl} from "./ending.js";
+import {acceptedEnds, distinct, earliest, rulingUrl} from "./ends.js";
 import {groups, IS_BROKER} from "./finding.js";
 import {checkResult, plural} from "./format.js";
 import {isUncertain, request} from "./requests.js";
@@ -12,10 +12,7 @@ const POLL_MILLIS = 5_000;
 
 const NOT_KNOWN = "Whether transactions hang is not known";
 
-/** A transaction with one of these facts reaches no more logs, so one search can serve many. */
-const GONE = ["forgotten", "erased", "never_assigned"];
-
-/** The command of one broker finds the topics of the others. One with topics needs no search for that. */
+/** The command of one broker finds the topics of the others. */
 function commandsFor(end, reports) {
   const offering = reports.filter(({commandParts}) => commandParts.decisions.includes(end));
   const report = offering.find(({commandParts}) => commandParts.topics.length > 0) ?? offering[0];
@@ -29,7 +26,7 @@ function commandsFor(end, reports) {
  * @param rule resolves to the ruling for some facts, or to null
  */
 async function combined(reports, rule) {
-  const facts = reports.flatMap((each) => each.facts);
+  const facts = reports.flatMap((each) => [...each.facts, ...each.hints ?? []]);
   const pending = reports.some((each) => each.pending);
   const ruling = pending ? null : await rule(facts);
   return {
@@ -83,11 +80,6 @@ export class HangingTransactions {
     return this.list.find(({transaction}) => transaction === id);
   }
 
-  /** The ids for which one search of all logs is enough. */
-  get incident() {
-    return this.list.filter(({facts}) => GONE.some((fact) => facts.includes(fact)) && !facts.includes("scalable_open")).map(({transaction}) => transaction);
-  }
-
   get #canEnd() {
     return this.#page.access.commandsRefused === "" && !this.#page.connection.isStale;
   }
@@ -106,6 +98,7 @@ export class HangingTransactions {
   draw() {
     if (this.#drawn.list !== this.list || this.#drawn.canEnd !== this.#canEnd) {
       this.#drawn = {list: this.list, canEnd: this.#canEnd};
+      byId("hanging-actions").hidden = !this.#canEnd || this.list.length < 2;
       this.drawIn(byId("hanging-list"), this.list);
     }
   }
@@ -129,10 +122,17 @@ export class HangingTransactions {
     }
   }
 
-  #combine(reports) {
+  /** The same clients serve all transactions, so one that needs them stopped changes the advice for the others. */
+  async #combine(reports) {
+    const list = await this.#withRulings(reports, []);
+    const stops = new Set(list.filter(({ruling}) => ruling).map(({ruling}) => ruling.stopsClients));
+    return stops.has(true) && stops.has(false) ? this.#withRulings(reports, ["others_at_risk"]) : list;
+  }
+
+  #withRulings(reports, ofAll) {
     const rulings = new Map();
     const rule = (facts) => {
-      const url = rulingUrl(facts);
+      const url = rulingUrl([...facts, ...ofAll]);
       if (!rulings.has(url)) {
         rulings.set(url, request(this.#page.access, "GET", url).then(({ok, body}) => (ok ? body : null)));
       }

@@ -1,7 +1,7 @@
 // One transaction as an item of a list: its topics, its evidence, and a button for each end that the brokers accept.
 
 import {setChildren, setText} from "./elements.js";
-import {acceptedEnds} from "./ending.js";
+import {acceptedEnds} from "./ends.js";
 import {button, element, groups, isCaution, link, paragraphs, step, withClass} from "./finding.js";
 import {shortName, span, topicName} from "./format.js";
 

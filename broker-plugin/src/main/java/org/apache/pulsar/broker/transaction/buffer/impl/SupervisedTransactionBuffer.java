@@ -195,6 +195,10 @@ public class SupervisedTransactionBuffer extends TopicTransactionBuffer {
         return Set.copyOf(inDoubt);
     }
 
+    public boolean isInDoubt(TxnID transaction) {
+        return inDoubt.contains(transaction);
+    }
+
     /** Ends a transaction on this topic, whether or not it is in doubt or a low-water mark has passed it. */
     public CompletableFuture<Void> decide(TxnID transaction, boolean commit) {
         return commit ? commitTxn(transaction, KEEP_OTHERS) : abortTxn(transaction, KEEP_OTHERS);

@@ -9,6 +9,8 @@ import io.ackrecovery.pulsar.operations.hanging.access.PulsarCalls;
 import io.ackrecovery.pulsar.transactions.StoredKeptIds;
 import io.ackrecovery.store.internal.KeptIds;
 import io.ackrecovery.store.internal.TransactionCounter;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pulsar.broker.TransactionMetadataStoreService;
@@ -18,24 +20,30 @@ import org.apache.pulsar.transaction.coordinator.TransactionCoordinatorID;
 import org.apache.pulsar.transaction.coordinator.impl.MLTransactionMetadataStore;
 
 /**
- * An id that a client has brought from another Pulsar cluster. A transaction that gets the same id here would commit
+ * Ids of one coordinator that clients have brought from another Pulsar cluster. A transaction that gets the same id here would commit
  * what is open under it, and a topic that has aborted the id would hide the new messages. Topics and subscriptions may
- * know any id near this one, so the coordinator's counter jumps far beyond it.
+ * know any id near these, so the coordinator's counter jumps far beyond them.
  *
  * <p>The low-water mark then passes the other ids of that Pulsar cluster, whose own coordinator may have committed them.
  * So the numbers of the jump are first stored as {@link KeptIds}.
  */
-record UnassignedId(Coordinators coordinators, TxnID id) {
+record UnassignedIds(Coordinators coordinators, long coordinatorId, List<Long> numbers) {
+
+    UnassignedIds {
+        numbers = numbers.stream()
+                .filter(number -> !TransactionCounter.isOutOfReach(number))
+                .toList();
+    }
 
     /**
-     * Makes sure that no future transaction gets this id, unless its coordinator does not exist. Durable on success.
+     * Makes sure that no future transaction gets these ids, unless their coordinator does not exist. Durable on success.
      * Call it on the thread of {@link PulsarCalls}, which keeps two jumps apart.
      *
      * @param now chooses the length of a jump
      */
     CompletableFuture<Void> retire(long now) {
-        return coordinators.exists(id.getMostSigBits()).thenCompose(exists -> {
-            if (!exists || TransactionCounter.isOutOfReach(number())) {
+        return coordinators.exists(coordinatorId).thenCompose(exists -> {
+            if (!exists || numbers.isEmpty()) {
                 return CompletableFuture.completedFuture(null);
             }
             return service().getStores().get(coordinator()) instanceof MLTransactionMetadataStore store
@@ -45,8 +53,8 @@ record UnassignedId(Coordinators coordinators, TxnID id) {
     }
 
     private CompletableFuture<Void> requireJumpElsewhere() {
-        return coordinators.stats(id.getMostSigBits()).thenAccept(stats -> {
-            if (stats.isEmpty() || !new TransactionCounter(stats.get().leastSigBits).hasPassed(number())) {
+        return coordinators.stats(coordinatorId).thenAccept(stats -> {
+            if (stats.isEmpty() || !new TransactionCounter(stats.get().leastSigBits).hasPassed(highest())) {
                 throw new Refusal(
                         409,
                         "the coordinator has not assigned this number, and is on another broker; end it there first,"
@@ -57,20 +65,21 @@ record UnassignedId(Coordinators coordinators, TxnID id) {
 
     private CompletableFuture<Void> jump(MLTransactionMetadataStore store, long now) {
         TransactionCounter counter = new TransactionCounter(store.getCoordinatorStats().leastSigBits);
-        if (counter.hasAssigned(number())) {
+        if (numbers.stream().anyMatch(counter::hasAssigned)) {
             throw assignedMeanwhile();
         }
-        if (counter.hasPassed(number())) {
+        if (counter.hasPassed(highest())) {
             return persist(store);
         }
-        StoredKeptIds stored = StoredKeptIds.of(coordinators.broker(), id.getMostSigBits());
+        StoredKeptIds stored = StoredKeptIds.of(coordinators.broker(), coordinatorId);
         PulsarCalls calls = coordinators.calls();
         return calls.make(stored::read).thenCompose(kept -> {
             // An interrupted command may have stored a longer jump.
-            TransactionCounter after = counter.beyond(Math.max(number(), kept.highest()), now)
+            TransactionCounter after = counter.beyond(Math.max(highest(), kept.highest()), now)
                     .orElseThrow(() -> new Refusal(
                             409,
-                            "cannot end transaction " + id + ": the coordinator would run out of numbers if its counter"
+                            "cannot end transaction " + new TxnID(coordinatorId, highest())
+                                    + ": the coordinator would run out of numbers if its counter"
                                     + " passed this one; move the applications to a new topic or subscription"));
             return calls.make(() -> stored.update(earlier -> earlier.withJump(counter, after)))
                     .thenCompose(durable -> moveBy(store, after.last() - counter.last()));
@@ -80,7 +89,7 @@ record UnassignedId(Coordinators coordinators, TxnID id) {
     /** Clients may have begun transactions, and another command may have moved the counter, since the length was chosen. */
     private CompletableFuture<Void> moveBy(MLTransactionMetadataStore store, long length) {
         long last = store.getCoordinatorStats().leastSigBits;
-        boolean isAssigned = new TransactionCounter(last).hasAssigned(number());
+        boolean isAssigned = numbers.stream().anyMatch(new TransactionCounter(last)::hasAssigned);
         // Even then, because new transactions must not get the stored numbers, whose leftovers wait for an operator.
         // Not atomic, but a client that begins meanwhile gets a number below the new counter.
         store.getManagedLedger()
@@ -134,7 +143,7 @@ record UnassignedId(Coordinators coordinators, TxnID id) {
                 .thenCompose(empty -> {
                     // A client that got the id just before the jump has its record before this one.
                     boolean isAssigned = store.getSlowTransactions(Long.MIN_VALUE).stream()
-                            .anyMatch(each -> each.id().equals(id));
+                            .anyMatch(each -> numbers.contains(each.id().getLeastSigBits()));
                     return service()
                             .endTransaction(empty, TxnAction.ABORT_VALUE, false)
                             .thenRun(() -> {
@@ -147,7 +156,10 @@ record UnassignedId(Coordinators coordinators, TxnID id) {
 
     private Refusal assignedMeanwhile() {
         return new Refusal(
-                409, "the coordinator may just have assigned " + id + " to a client; run find-hanging again");
+                409,
+                "the coordinator may just have assigned "
+                        + (numbers.size() == 1 ? new TxnID(coordinatorId, highest()) : "one of these ids")
+                        + " to a client; run find-hanging again");
     }
 
     private TransactionMetadataStoreService service() {
@@ -155,10 +167,10 @@ record UnassignedId(Coordinators coordinators, TxnID id) {
     }
 
     private TransactionCoordinatorID coordinator() {
-        return TransactionCoordinatorID.get(id.getMostSigBits());
+        return TransactionCoordinatorID.get(coordinatorId);
     }
 
-    private long number() {
-        return id.getLeastSigBits();
+    private long highest() {
+        return Collections.max(numbers);
     }
 }

@@ -1,4 +1,4 @@
-package io.ackrecovery.pulsar.operations.hanging;
+package io.ackrecovery.pulsar.operations.advice;
 
 import io.ackrecovery.admin.hanging.AdvisedRuling;
 import io.ackrecovery.admin.hanging.RulingView;
@@ -6,16 +6,15 @@ import io.ackrecovery.operations.advice.Advice;
 import io.ackrecovery.operations.advice.Caution;
 import io.ackrecovery.operations.advice.EndAdvice;
 import io.ackrecovery.operations.hanging.Ruling;
-import io.ackrecovery.pulsar.operations.advice.AdviceViews;
 import io.ackrecovery.store.internal.Decision;
 import java.util.List;
 
 /** Turns a {@link Ruling} into the answer of the admin API, from which pulsar-admin and the dashboard take their words. */
-final class RulingViews {
+public final class RulingViews {
 
     private RulingViews() {}
 
-    static AdvisedRuling of(Ruling ruling) {
+    public static AdvisedRuling of(Ruling ruling) {
         EndAdvice advice = EndAdvice.of(ruling);
         return new AdvisedRuling(
                 new RulingView(
@@ -27,7 +26,9 @@ final class RulingViews {
                         view(ruling, Decision.COMMIT),
                         view(ruling, Decision.ABORT),
                         ruling.evidence(),
-                        ruling.idMayBeReused()),
+                        ruling.idMayBeReused(),
+                        ruling.proven().isPresent(),
+                        advice.stopsClients()),
                 new AdvisedRuling.Advice(
                         advice.explanation(),
                         advice.notes(),
