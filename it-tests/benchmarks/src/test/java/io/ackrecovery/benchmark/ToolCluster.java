@@ -29,23 +29,16 @@ final class ToolCluster implements AutoCloseable {
     final ToolRoutes routes;
     final ToolCommands commands;
     private final double scale;
+    private final Options options;
 
     ToolCluster(Options options) throws Exception {
+        this.options = options;
         scale = Double.parseDouble(options.text("--scale", ""));
         build = ToolBuild.of(options);
         storage = ProductionCluster.withoutBrokers(BookieSettings.ofPulsar().setJournalSyncData(false));
         zooKeeper = new ZooKeeperRoundTrips(storage.storage());
         setLatency(false);
-        running = storage.storage().runWithoutClient(BrokerCluster.OURS, conf -> {
-            ProductionCluster.configure(conf, zooKeeper.metadataUrl());
-            BrokerCluster.serveApi(conf);
-            conf.getProperties()
-                    .setProperty(
-                            "additionalServletDirectory",
-                            build.servlet().getParent().toString());
-            conf.getProperties().setProperty("narExtractionDirectory", folder.toString());
-            options.configure(conf);
-        });
+        running = addBroker();
         broker = running.broker();
         broker.getAdminClient()
                 .lookups()
@@ -55,6 +48,19 @@ final class ToolCluster implements AutoCloseable {
         routes = new ToolRoutes(running.api());
         commands =
                 new ToolCommands(Files.createDirectory(folder.resolve("tools")), build, broker.getWebServiceAddress());
+    }
+
+    RunningBroker addBroker() throws Exception {
+        return storage.storage().runWithoutClient(BrokerCluster.OURS, conf -> {
+            ProductionCluster.configure(conf, zooKeeper.metadataUrl());
+            BrokerCluster.serveApi(conf);
+            conf.getProperties()
+                    .setProperty(
+                            "additionalServletDirectory",
+                            build.servlet().getParent().toString());
+            conf.getProperties().setProperty("narExtractionDirectory", folder.toString());
+            options.configure(conf);
+        });
     }
 
     /** The size at this scale. */

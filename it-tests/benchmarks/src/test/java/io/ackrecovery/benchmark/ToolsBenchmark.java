@@ -27,6 +27,7 @@ final class ToolsBenchmark implements Sides.Workload {
             .put("partitions", AuditCases::partitions)
             .put("ledgers", AuditCases::ledgers)
             .put("doubts", TransactionCases::doubts)
+            .put("ends", EndCases::run)
             .put("stopped", RecoveryCases::stopped)
             .put("preview", RecoveryCases::preview)
             .put("repair", RecoveryCases::repair)

@@ -281,7 +281,6 @@ class FindingsTest {
     }
 
     private static void script(int count, String kind, String names) {
-        Set<String> facts = facts(names);
         answer("GET brokers/broker-1/hanging/now", report(count, kind, names));
         answer(rulingRequest(names), view(ruling(names)));
     }

@@ -137,7 +137,7 @@ class ManyEndsIT {
         crash();
         ExecutorService terminal = Executors.newSingleThreadExecutor();
         var unused = terminal.submit(() -> shell.run(ALL + " --yes"));
-        awaitFirstDecision();
+        awaitHalfOfTheEnd();
         terminal.shutdownNow();
         assertThat(terminal.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
 
@@ -157,7 +157,7 @@ class ManyEndsIT {
                                 .POST(BodyPublishers.ofString("{\"allDecided\": true, \"confirmed\": true}"))
                                 .build(),
                         BodyHandlers.discarding());
-        awaitFirstDecision();
+        awaitHalfOfTheEnd();
         far.kill();
         assertThat(shell.pasteRefused(ALL + " --yes")).contains("127.0.0.1:" + far.webPort());
         far.close();
@@ -168,7 +168,7 @@ class ManyEndsIT {
                         .size()
                 == 1);
 
-        assertThat(shell.paste(ALL + " --yes")).contains(" committed, ", "3 undecided.");
+        assertThat(shell.paste(ALL + " --yes")).contains("3 undecided.");
         endTheOthersAndRead();
     }
 
@@ -260,11 +260,12 @@ class ManyEndsIT {
                 .size();
     }
 
-    private void awaitFirstDecision() {
+    /** The first abort is stored when all messages are committed, and before the far broker has ended its acknowledgements. */
+    private void awaitHalfOfTheEnd() {
         Awaitility.await()
                 .atMost(HangingResource.PROMISED)
                 .pollInterval(Duration.ofMillis(10))
-                .until(() -> decisions() > 0);
+                .until(() -> decisions() > DECIDED * 4 / 5);
     }
 
     private void endTheOthersAndRead() throws Exception {

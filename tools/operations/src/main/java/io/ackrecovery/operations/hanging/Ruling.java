@@ -261,13 +261,25 @@ public final class Ruling {
                 && (facts.is(IN_DOUBT) || facts.has(MESSAGES_OPEN, MESSAGES_LATE, ACKS_OPEN, TERMINATED));
     }
 
-    /**
-     * The end that the evidence proves, so that no person has to choose it. Only a low-water mark can have aborted an
-     * unassigned id here, which says nothing about its own Pulsar cluster.
-     */
+    /** The end that the evidence proves, so that no person has to choose it. */
     public Optional<Decision> proven() {
-        boolean isWeak = basis.equals(ABORT_MARKER) && (facts.isUnassigned() || needsSearch());
-        return outcome() == Outcome.CONFLICT || idMayBeReused() || isWeak ? Optional.empty() : decision();
+        // Only a low-water mark can have aborted an unassigned id here, which says nothing about its own Pulsar
+        // cluster.
+        boolean isWeakAbort = basis.equals(ABORT_MARKER) && (facts.isUnassigned() || needsSearch());
+        return outcome() == Outcome.CONFLICT || idMayBeReused() || isWeakAbort || hasUnexplainedMessages()
+                ? Optional.empty()
+                : decision();
+    }
+
+    /**
+     * A coordinator that has lost nothing has ended the transaction in all its topics. Unless these have lost the marker,
+     * the messages that are open may be those of another transaction with the id.
+     */
+    private boolean hasUnexplainedMessages() {
+        return facts.is(FORGOTTEN)
+                && facts.has(MESSAGES_OPEN)
+                && !facts.has(NEVER_ASSIGNED, OPERATOR_COMMIT, OPERATOR_ABORT)
+                && !facts.asLeftover().isInDoubt();
     }
 
     /** The ruling if the operator accepts that messages can be lost. */

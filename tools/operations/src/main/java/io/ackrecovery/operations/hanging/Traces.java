@@ -12,7 +12,6 @@ import io.ackrecovery.store.record.TxnId;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -91,9 +90,9 @@ public final class Traces {
         return hasGap;
     }
 
-    /** A transaction that was not wanted, and has records that no marker follows. */
-    public Optional<TxnId> anyOtherOpen() {
-        return othersOpen.stream().findAny();
+    /** Whether a transaction that was not wanted has records that no marker follows. */
+    public boolean hasOtherOpen() {
+        return !othersOpen.isEmpty();
     }
 
     /** The wanted transactions of which the entries have anything. */

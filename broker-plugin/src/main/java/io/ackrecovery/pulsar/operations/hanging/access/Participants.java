@@ -165,13 +165,19 @@ public record Participants(PulsarService broker, PulsarCalls calls, UnloadedLogs
                 });
     }
 
-    /** Sends the coordinator's request, which loads the topic. Fails if Pulsar could then delete it: see {@link Namespaces}. */
+    /** Sends the coordinator's request, which loads the topic. */
     public CompletableFuture<Void> end(TxnID transaction, Participant participant, Decision decision) {
-        return calls.make(() -> Namespaces.hasLeft(broker, participant.topic()))
-                .thenCompose(hasLeft -> hasLeft
-                        ? CompletableFuture.failedFuture(new IllegalStateException("the topic " + Namespaces.HAS_LEFT
-                                + "; first add this Pulsar cluster with pulsar-admin namespaces set-clusters"))
-                        : send(transaction, participant, decision));
+        return requireServed(participant.topic()).thenCompose(served -> send(transaction, participant, decision));
+    }
+
+    /** Fails if a load could make Pulsar delete the topic: see {@link Namespaces}. */
+    public CompletableFuture<Void> requireServed(String topic) {
+        return calls.make(() -> Namespaces.hasLeft(broker, topic)).thenAccept(hasLeft -> {
+            if (hasLeft) {
+                throw new IllegalStateException("the topic " + Namespaces.HAS_LEFT
+                        + "; first add this Pulsar cluster with pulsar-admin namespaces set-clusters");
+            }
+        });
     }
 
     private CompletableFuture<Void> send(TxnID transaction, Participant participant, Decision decision) {

@@ -150,8 +150,8 @@ public record UnloadedLogs(PulsarService broker, PulsarCalls calls) {
             return traces.seen();
         }
 
-        public Optional<TxnId> anyOtherOpen() {
-            return traces.anyOtherOpen();
+        public boolean hasOtherOpen() {
+            return traces.hasOtherOpen();
         }
 
         public Set<Fact> facts(TxnId transaction) {

@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.operations.hanging.ending;
 
+import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
 import java.util.Collection;
 import java.util.HashMap;
@@ -20,15 +21,17 @@ interface Retirement {
                 .map(ending -> ending.found().transaction())
                 .toList();
         Map<Long, CompletableFuture<Void>> begun = new HashMap<>();
-        return id -> begun.computeIfAbsent(
-                id.getMostSigBits(),
-                coordinator -> new UnassignedIds(
-                                coordinators,
-                                coordinator,
-                                ids.stream()
-                                        .filter(each -> each.getMostSigBits() == coordinator)
-                                        .map(TxnID::getLeastSigBits)
-                                        .toList())
-                        .retire(now));
+        return id -> !ids.contains(id)
+                ? CompletableFuture.failedFuture(new Refusal(503, "an obstacle has gone meanwhile; repeat the command"))
+                : begun.computeIfAbsent(
+                        id.getMostSigBits(),
+                        coordinator -> new UnassignedIds(
+                                        coordinators,
+                                        coordinator,
+                                        ids.stream()
+                                                .filter(each -> each.getMostSigBits() == coordinator)
+                                                .map(TxnID::getLeastSigBits)
+                                                .toList())
+                                .retire(now));
     }
 }

@@ -17,6 +17,7 @@ import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -51,6 +52,9 @@ final class FullSearch {
 
     private static final int MAX_OTHER_TOPICS = 10_000;
 
+    private static final Set<Fact> OPEN =
+            Set.of(Fact.MESSAGES_OPEN, Fact.MESSAGES_LATE, Fact.ACKS_OPEN, Fact.ACKS_LATE);
+
     private static final String LOST = "entries are lost, and were not skipped; audit prints what to do";
 
     /** How many timeouts the search may last without progress, or without a request for its progress. */
@@ -66,7 +70,7 @@ final class FullSearch {
     private final NavigableMap<String, String> withGaps = new TreeMap<>();
     private final SortedMap<String, FoundLog> running = new TreeMap<>();
 
-    private final Map<String, TxnId> othersOpen = new HashMap<>();
+    private final Set<String> othersOpen = new HashSet<>();
 
     /** Why the search is incomplete, apart from unreadable logs. */
     private final List<String> omitted = new ArrayList<>();
@@ -235,8 +239,8 @@ final class FullSearch {
     }
 
     private void onRead(FoundLog log, UnloadedLogs.Read read) {
-        if (!done.isDone() && othersOpen.size() < MAX_OTHER_TOPICS) {
-            read.anyOtherOpen().ifPresent(other -> log.topic().ifPresent(topic -> othersOpen.put(topic, other)));
+        if (!done.isDone() && othersOpen.size() < MAX_OTHER_TOPICS && read.hasOtherOpen()) {
+            log.topic().ifPresent(othersOpen::add);
         }
         read.seen().forEach(transaction -> {
             Found soFar = Objects.requireNonNull(found.get(transaction));
@@ -317,7 +321,15 @@ final class FullSearch {
                 transactions.stream()
                         .collect(Collectors.toMap(
                                 id -> id, id -> report(Objects.requireNonNull(found.get(id)), outdated))),
-                Map.copyOf(othersOpen));
+                Stream.concat(
+                                othersOpen.stream(),
+                                found.entrySet().stream()
+                                        .filter(each -> !transactions.contains(each.getKey())
+                                                && !Collections.disjoint(
+                                                        each.getValue().facts(), OPEN))
+                                        .flatMap(each -> each.getValue().logs().values().stream())
+                                        .map(Participant::topic))
+                        .collect(Collectors.toSet()));
     }
 
     private SearchProgress report(Found own, Set<Fact> outdated) {

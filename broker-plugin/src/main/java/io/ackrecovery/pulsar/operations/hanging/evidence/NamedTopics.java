@@ -65,7 +65,10 @@ public record NamedTopics(
                 .exists(name)
                 .thenCompose(exists -> {
                     if (exists) {
-                        return topic.loadIfOwned(participants.broker(), participants.calls(), name);
+                        return participants
+                                .requireServed(name)
+                                .thenCompose(
+                                        served -> topic.loadIfOwned(participants.broker(), participants.calls(), name));
                     }
                     topic.missing.add(name);
                     return CompletableFuture.completedFuture(null);

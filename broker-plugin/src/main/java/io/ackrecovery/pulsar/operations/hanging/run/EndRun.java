@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * One command, from the first look to its report. It collects the facts of all brokers before it ends a transaction on
@@ -43,6 +44,7 @@ final class EndRun {
     private final Map<TxnId, Case> cases = new LinkedHashMap<>();
     private final Map<String, List<String>> partitions = new HashMap<>();
     private final Set<Long> triedCoordinators = new HashSet<>();
+    private final Set<String> unloaded = new TreeSet<>();
     private Listing listing = Listing.NONE;
     private Optional<SearchProgress> lastSearch = Optional.empty();
     private Optional<String> agreement = Optional.empty();
@@ -79,7 +81,15 @@ final class EndRun {
             cases.values().forEach(each -> each.fail(why));
             error = Optional.of(why);
         }
-        return new Report(judge, List.copyOf(cases.values()), listing, lastSearch, agreement, error).of(id, own.id());
+        return new Report(
+                        judge,
+                        List.copyOf(cases.values()),
+                        listing,
+                        List.copyOf(unloaded),
+                        lastSearch,
+                        agreement,
+                        error)
+                .of(id, own.id());
     }
 
     private void endNamed() {
@@ -106,19 +116,24 @@ final class EndRun {
     /** A coordinator or topic that this command loads can show more hanging transactions. */
     private void collect() {
         look();
-        Map<String, TxnId> othersOpen = search(cases.isEmpty() || command.search());
+        List<String> othersOpen = List.copyOf(search(cases.isEmpty() || command.search()));
         if (!othersOpen.isEmpty()) {
-            Map<TxnId, List<String>> topics = othersOpen.entrySet().stream()
-                    .collect(Collectors.groupingBy(
-                            Map.Entry::getValue, Collectors.mapping(Map.Entry::getKey, Collectors.toList())));
-            // Only to load the topics.
-            protocol(false)
-                    .preview(topics.entrySet().stream()
-                            .map(each -> new Case(each.getKey(), each.getValue(), cleanUp))
-                            .toList());
+            loadTopics(othersOpen);
             look();
             search(false);
         }
+    }
+
+    /** By previews for ids that no coordinator can be running. */
+    private void loadTopics(List<String> topics) {
+        List<Case> loads = IntStream.range(0, topics.size())
+                .mapToObj(index -> new Case(new TxnId(-1, index), List.of(topics.get(index)), cleanUp))
+                .toList();
+        protocol(false).preview(loads);
+        loads.stream()
+                .filter(each -> !each.isActive())
+                .forEach(each -> unloaded.add("Not examined: " + each.topics.first()
+                        + ", which has an open transaction and does not load. Diagnose that topic."));
     }
 
     private void look() {
@@ -194,10 +209,10 @@ final class EndRun {
      * @param evenForNone whether to search only for the result of this method
      * @return see {@link Searched#othersOpen}
      */
-    private Map<String, TxnId> search(boolean evenForNone) {
+    private Set<String> search(boolean evenForNone) {
         List<Case> wanted = active(judge::needsSearch);
         if (wanted.isEmpty() && !evenForNone) {
-            return Map.of();
+            return Set.of();
         }
         Set<TxnId> ids = wanted.stream().map(each -> each.id).collect(Collectors.toSet());
         // An open transaction can reach more logs after the search.

@@ -34,6 +34,7 @@ import java.util.stream.Stream;
  * Puts the result of a command into words: a pure function.
  *
  * @param cases all concluded
+ * @param unloaded a sentence for each topic that may hold more transactions, and could not be loaded
  * @param agreement empty if the command has not got as far as a preview
  * @param error why the command has stopped early
  */
@@ -41,6 +42,7 @@ record Report(
         Judge judge,
         List<Case> cases,
         Listing listing,
+        List<String> unloaded,
         Optional<SearchProgress> search,
         Optional<String> agreement,
         Optional<String> error) {
@@ -61,7 +63,10 @@ record Report(
                     ruling.outcome(),
                     ruling.proven(),
                     EndAdvice.of(ruling).explanation(),
-                    each.participants().stream().map(Judge::nameOf).sorted().toList(),
+                    each.participants().stream()
+                            .map(one -> Judge.nameOf(one) + one.cannotEnd())
+                            .sorted()
+                            .toList(),
                     each.previews().all(EndPreview::notRecovered).size());
             hash.putString(shown.toString(), UTF_8);
         }
@@ -92,12 +97,17 @@ record Report(
         return judge.command();
     }
 
+    private List<String> gaps() {
+        return Stream.concat(listing.gaps().stream(), unloaded.stream()).toList();
+    }
+
     private boolean hasFailed() {
         boolean mayHaveMissedSome = command().allDecided()
                 && (cases.isEmpty()
-                        ? !listing.gaps().isEmpty()
+                        ? !gaps().isEmpty()
                         : command().confirmed()
                                 && (listing.isCut()
+                                        || !unloaded.isEmpty()
                                         || !listing.silentCoordinators().isEmpty()));
         return error.isPresent()
                 || mayHaveMissedSome
@@ -110,7 +120,7 @@ record Report(
         if (cases.isEmpty()) {
             return error.map(why -> "Nothing was ended. " + why)
                     .orElse(
-                            listing.gaps().isEmpty()
+                            gaps().isEmpty()
                                     ? "No hanging transaction was found in the loaded topics and coordinators."
                                     : "For some transactions, it is not known whether they hang.");
         }
@@ -191,6 +201,14 @@ record Report(
                 || (end == COMMIT ? releases(ruling) : ruling.facts().has(Fact.MESSAGES_WITHOUT_ID))) {
             left.add(EndAdvice.of(ruling).effect(end));
         }
+        // Only the command's own search may have shown this, after the cautions were read.
+        if (end == COMMIT
+                && ruling.facts().has(Fact.ENTRIES_LOST)
+                && ruling.facts().has(Fact.ACKS_OPEN)
+                && !releases(ruling)) {
+            left.add("Its inputs are acknowledged, although lost entries may include its results:"
+                    + " see docs/applications.md#redo-lost-results.");
+        }
         if (ruling.facts().isIncomplete()) {
             left.add("Topics that are not loaded may still hold it: bin/ack-recovery audit reads them.");
         }
@@ -206,7 +224,7 @@ record Report(
     private List<Paragraph> paragraphs() {
         Stream<String> notes = judge.isAlone()
                 ? whatIsLeft(cases.get(0)).stream()
-                : command().allDecided() ? Stream.concat(listing.gaps().stream(), Stream.of(scope())) : Stream.empty();
+                : command().allDecided() ? Stream.concat(gaps().stream(), Stream.of(scope())) : Stream.empty();
         List<Caution> cautions = cases.stream()
                 .filter(each -> !judge.isAlone() || isOver(each.verdict()))
                 .flatMap(Report::cautions)

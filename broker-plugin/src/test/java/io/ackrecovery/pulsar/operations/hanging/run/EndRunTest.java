@@ -16,6 +16,7 @@ import io.ackrecovery.admin.recoveries.Refusal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -120,20 +121,46 @@ class EndRunTest {
                 "forgotten commit_marker messages_late",
                 "erased commit_marker messages_aborted messages_open",
                 "never_assigned acks_aborted messages_open",
-                "erased acks_aborted messages_open");
+                "erased acks_aborted messages_open",
+                "forgotten entries_lost commit_marker messages_open topic_not_in_doubt",
+                "forgotten messages_aborted messages_open",
+                "forgotten entries_lost commit_marker messages_open topic_in_doubt");
         IntStream.range(0, facts.size()).forEach(index -> brokers.has("a", "(0," + index + ")", facts.get(index)));
 
         assertThat(brokers.run("{'allDecided': true}").summary())
-                .isEqualTo("7 transactions: 1 to abort, 1 to commit, 5 undecided.");
+                .isEqualTo("10 transactions: 1 to abort, 2 to commit, 7 undecided.");
         assertThat(brokers.ends).isEmpty();
         EndReport report = brokers.run(ALL);
 
         assertThat(report.failed()).isFalse();
-        assertThat(report.summary()).isEqualTo("7 transactions: 1 aborted, 1 committed, 5 undecided.");
+        assertThat(report.summary()).isEqualTo("10 transactions: 1 aborted, 2 committed, 7 undecided.");
         assertThat(brokers.ends)
                 .filteredOn(end -> end.startsWith("a"))
-                .containsExactly("a (0,0) commit messages", "a (0,0) commit", "a (0,1) abort");
+                .containsExactly(
+                        "a (0,0) commit messages",
+                        "a (0,9) commit messages",
+                        "a (0,0) commit",
+                        "a (0,1) abort",
+                        "a (0,9) commit");
         assertThat(brokers.searches).hasSize(2).allMatch(wanted -> wanted.size() == facts.size());
+    }
+
+    @Test
+    void aTopicWithAnOpenTransactionThatDoesNotLoadIsNoAllClear() {
+        assertThat(brokers.run(ALL).summary()).startsWith("No hanging transaction was found");
+
+        brokers.othersOpen = Set.of("persistent://t/n/unowned");
+
+        assertFails(ALL, "it is not known whether they hang");
+        assertThat(brokers.run(ALL).paragraphs().toString()).contains("Not examined: persistent://t/n/unowned");
+    }
+
+    @Test
+    void aResultSaysThatOnlyItsSearchHasFoundLostEntries() {
+        brokers.has("a", "(0,1)", COMMITTED + " acks_open");
+        brokers.searchFinds = List.of("searched_all", "entries_lost");
+
+        assertThat(brokers.run(ALL).transactions().get(0).reason()).contains("redo-lost-results");
     }
 
     @Test

@@ -52,6 +52,7 @@ final class ScriptedBrokers {
 
     List<String> searchFinds = List.of("searched_all");
     List<String> unreadable = List.of();
+    Set<String> othersOpen = Set.of();
     List<String> obstacles = List.of();
     List<Participant> notRecovered = List.of();
     boolean isCoordinatorUnloaded;
@@ -94,14 +95,14 @@ final class ScriptedBrokers {
     }
 
     EndReport run(String json) {
-        AllBrokers all = new AllBrokers(brokers, "admin at 10.0.0.9:1", own.timeout(), MAX_BODY_BYTES);
+        AllBrokers all = new AllBrokers(brokers, "admin at 10.0.0.9:1", Duration.ofMinutes(1), MAX_BODY_BYTES);
         return new EndRun(command(json), own, all, new Progress(clocks, true)).run("1");
     }
 
     private Searched search(Set<TxnId> wanted) {
         searches.add(wanted);
         SearchProgress result = new SearchProgress(true, 9, 9, 99, List.of(), unreadable, searchFinds, List.of());
-        return new Searched(result, wanted.stream().collect(Collectors.toMap(id -> id, id -> result)), Map.of());
+        return new Searched(result, wanted.stream().collect(Collectors.toMap(id -> id, id -> result)), othersOpen);
     }
 
     private Answer answer(String broker, Request request) {
