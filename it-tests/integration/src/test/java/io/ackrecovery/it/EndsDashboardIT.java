@@ -204,7 +204,7 @@ class EndsDashboardIT {
         page.await("#transaction-step .consent", "may show the other end");
         page.await("#transaction-facts", "Not searched", damaged);
         assertThat(browser.text(CONFIRM)).isEmpty();
-        page.click("#transaction-step .consent input");
+        page.click("#transaction-step .consent");
         page.click(CONFIRM);
 
         page.await(MESSAGE, id + " is aborted where it was found.");
@@ -219,7 +219,8 @@ class EndsDashboardIT {
         TxnID id = cases.send(NAMESPACE + "stopped", HOUR).getTxnID();
         cases.loseCoordinatorLog();
         Coordinators.of(broker.broker()).connect(0);
-        new RecoveryResource(broker, Coordinators.log(0)).await("stopped");
+        RecoveryResource recovery = new RecoveryResource(broker, Coordinators.log(0));
+        recovery.await("stopped");
 
         preview(id, "commit");
         page.await(MESSAGE, "its recovery has stopped", "First retry");
@@ -227,10 +228,8 @@ class EndsDashboardIT {
                 .containsExactly("Open its recovery …", "Update the preview", "Close");
         page.click("#transaction-ends button");
         page.await("#details-name", "transaction coordinator 0");
-        page.click("#skip");
-        page.await("#preview-title", "skip leaves out");
-        browser.click("#consent");
-        page.click("#confirm-skip");
+        page.await("#skip", "Skip lost data");
+        recovery.skipAll();
         page.await("#details-phase", "Recovered");
         browser.click("#details .dismiss");
 

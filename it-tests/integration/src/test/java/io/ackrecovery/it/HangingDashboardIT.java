@@ -58,7 +58,7 @@ class HangingDashboardIT {
                             "public/default/<i>orders: holds back all messages",
                             "Usually its own client has sent the open messages after the commit",
                             "uncommitted",
-                            "The printed command is only a preview.",
+                            "Check that in the application first.",
                             "Consumers of public/default/<i>orders are blocked.",
                             "Evidence: ",
                             "docs/migrations.md#one-id-for-two-transactions");
@@ -74,7 +74,7 @@ class HangingDashboardIT {
             assertThat(browser.text("#transaction-facts")).contains("<i>orders");
             browser.screenshot(Path.of("target/screenshots/hanging-consent.png"));
             assertThat(Accessibility.violations(browser)).isEmpty();
-            page.click("#transaction-step .consent input");
+            page.click("#transaction-step .consent");
             page.click("#confirm-end:enabled");
             page.await("#transaction-message.success", transaction + " is committed");
             page.click("#cancel-end");

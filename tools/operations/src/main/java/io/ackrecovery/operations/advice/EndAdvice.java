@@ -62,7 +62,7 @@ public record EndAdvice(Ruling ruling, TransactionFacts facts, Optional<String> 
     public String action(Decision end) {
         if (ruling.idMayBeReused()) {
             return "Usually its own client has sent the open messages after the commit, as the Go client can: then commit"
-                    + " them. Check that in the application. The printed command is only a preview.";
+                    + " them. Check that in the application first.";
         }
         if (ruling.outcome() == Ruling.Outcome.CONFLICT) {
             return "Its records contradict each other, and only this end is allowed. Check in the application first.";
