@@ -345,13 +345,6 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
         if (error.isPresent()) {
             throw refusal(error.get());
         }
-        if (commit != abort
-                && ids.size() == 1
-                && options.get(TOPICS) == null
-                && Stream.of(YES, GIVE_UP, SEARCH, ACCEPT_LOSS).noneMatch(flag -> isSet(options, flag))) {
-            // A script may take the success of this form for the end of the transaction.
-            throw refusal("A transaction ends only with --yes");
-        }
     }
 
     /** Loses nothing, so it takes any number of topics. */

@@ -342,12 +342,13 @@ class AckRecoveryCommandsTest {
     }
 
     @Test
-    void withoutAConfirmationNothingEndsAndAScriptFails() throws Exception {
+    void withoutAConfirmationNothingEnds() throws Exception {
         broker.on("GET brokers", 200, TWO_BROKERS).on("POST brokers/a/ends", 200, """
                 {"done": true, "transactions": [{"state": "open"}], "detail": {"ruling": {}, "previews": [{"broker": "a"}]}}
                 """);
 
-        assertFails("only with --yes", "end-transaction", Map.of("--transaction", "(0,1)", "--commit", true));
+        assertThat(run("end-transaction", Map.of("--transaction", "(0,1)", "--commit", true)))
+                .contains("Nothing was ended");
         assertThat(run("end-transaction", Map.of("--transaction", "(0,1)", "--topics", "", "--commit", true)))
                 .contains("Nothing was ended");
         assertThat(new ObjectMapper()

@@ -119,10 +119,12 @@ class ExtensionsIT {
 
             follow(broker, loseLedger(broker));
 
-            // No tool reads the marker of the commit, so the operator chooses, and the harmful end is refused.
+            // No tool reads the marker of the commit, so both ends are refused until the operator accepts the risk.
             assertThat(leaveHanging(broker)).hasSize(2).satisfies(commands -> {
-                assertThat(shell.pasteRefused(commands.get(1))).contains(PROCESSORS, "--accept-loss");
-                commit(broker, commands.get(0));
+                for (String command : commands) {
+                    assertThat(shell.pasteRefused(command)).contains(PROCESSORS, "--search --accept-loss");
+                }
+                commit(broker, commands.get(0) + " --search --accept-loss");
             });
 
             leaveCommitting(broker);

@@ -156,8 +156,8 @@ class LostCoordinatorRecordsIT {
                         "that is no proof",
                         "has lost entries");
         assertThat(found.get("facts").toString()).contains("entries_lost");
-        assertThat(shell.pasteRefused("pulsar-admin ack-recovery end-transaction --commit --transaction '" + id + "'"))
-                .contains("Nothing was ended", "A transaction ends only with --yes");
+        assertThat(shell.paste("pulsar-admin ack-recovery end-transaction --commit --transaction '" + id + "'"))
+                .contains("Nothing was ended");
         shell.paste(commit);
         assertThat(brokers.delivered(topic)).containsExactly(0, 1, 3);
     }

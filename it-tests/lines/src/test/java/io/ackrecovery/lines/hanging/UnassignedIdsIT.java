@@ -242,9 +242,8 @@ class UnassignedIdsIT {
         shell().paste("pulsar-admin ack-recovery skip --topic " + OUT + " --kind transaction_buffer --yes");
         broker.client().subscribe(OUT).close();
 
-        assertThat(shell().pasteRefused(
-                                "pulsar-admin ack-recovery end-transaction --abort --transaction '" + foreign + "'"))
-                .contains("counter jumps far beyond this id", "ends only with --yes");
+        assertThat(shell().paste("pulsar-admin ack-recovery end-transaction --abort --transaction '" + foreign + "'"))
+                .contains("counter jumps far beyond this id", "Nothing was ended");
         assertThat(shell().paste(new HangingResource(broker)
                         .awaitHanging(foreign)
                         .at("/commands/1")

@@ -338,9 +338,9 @@ class TopicRecoveryIT {
         String inDoubt = recovery().awaitRecovered().at("/inDoubt/0").asText();
 
         CompletableFuture<Void> writable = new CompletableFuture<>();
-        ((ManagedLedgerImpl) broker.loaded(topic).getManagedLedger())
-                .getExecutor()
-                .execute(writable::join);
+        broker.tap()
+                .gateAdds(
+                        broker.loaded(topic).getManagedLedger().getLedgersInfo().lastKey(), writable);
         try {
             assertThatThrownBy(() -> recovery().end(inDoubt, "commit")).hasMessageContaining("but was: 50");
             assertThatThrownBy(() -> recovery().end(inDoubt, "abort")).hasMessageContaining("can still take effect");

@@ -47,6 +47,7 @@ public final class BookKeeperTap {
     private final Map<Long, AtomicInteger> readsToFail = new ConcurrentHashMap<>();
     private final Map<Long, AtomicInteger> addsToFail = new ConcurrentHashMap<>();
     private final Map<String, AtomicInteger> creationsToFail = new ConcurrentHashMap<>();
+    private final Map<Long, CompletableFuture<Void>> addGates = new ConcurrentHashMap<>();
     private final Set<Long> unconfirmed = ConcurrentHashMap.newKeySet();
     private volatile LongFunction<CompletableFuture<Void>> readGates = ledger -> OPEN;
     private volatile LongFunction<CompletableFuture<Void>> lookupGates = ledger -> OPEN;
@@ -142,6 +143,11 @@ public final class BookKeeperTap {
         lookupGates = metadata;
     }
 
+    /** Each add to this ledger waits for the future. */
+    public void gateAdds(long ledger, CompletableFuture<Void> gate) {
+        addGates.put(ledger, gate);
+    }
+
     /** Lets the next add to this last ledger of the log, and the next creation of one, fail as if bookies were unavailable. */
     public void failAddAndCreation(String log, long ledger) {
         failCreations(log, 1);
@@ -222,7 +228,7 @@ public final class BookKeeperTap {
                     Interception.wrap(answers, arguments[request.callback()], BookKeeperTap::loseResponse);
         }
         boolean fails = takeOne((add ? addsToFail : readsToFail).get(ledger));
-        CompletableFuture<Void> gate = add ? OPEN : readGates.apply(ledger);
+        CompletableFuture<Void> gate = add ? addGates.getOrDefault(ledger, OPEN) : readGates.apply(ledger);
         if (!fails && !isClosed(gate)) {
             return Interception.proceed(real, method, arguments);
         }

@@ -14,6 +14,7 @@ import static io.ackrecovery.store.internal.Decision.COMMIT;
 
 import io.ackrecovery.operations.hanging.Ruling;
 import io.ackrecovery.operations.hanging.TransactionFacts;
+import io.ackrecovery.store.internal.CleanUp;
 import io.ackrecovery.store.internal.Leftover;
 import java.util.Optional;
 
@@ -29,7 +30,8 @@ enum RunningClients {
 
     static RunningClients of(Ruling ruling) {
         RunningClients own = forItself(ruling, ruling.facts());
-        return own != HARMLESS && ruling.facts().has(OTHERS_AT_RISK) ? HARMFUL : own;
+        boolean mayLetThemRun = own == KEPT_IN_DOUBT || (own == HARMFUL_ON_STOCK && ruling.cleanUp() != CleanUp.ABORTS);
+        return mayLetThemRun && ruling.facts().has(OTHERS_AT_RISK) ? HARMFUL : own;
     }
 
     private static RunningClients forItself(Ruling ruling, TransactionFacts facts) {

@@ -30,6 +30,7 @@ class CautionTest {
         "forgotten operator_commit messages_open, KEEPS, CLIENTS_MAY_RUN",
         "forgotten operator_commit messages_open, ABORTS, STOP_CLIENTS_ON_STOCK",
         "erased kept_open messages_open others_at_risk, KEEPS, STOP_CLIENTS",
+        "erased kept_open messages_open others_at_risk, ABORTS, STOP_CLIENTS_ON_STOCK",
         // The coordinator has stored nothing about these.
         "never_assigned messages_open searched_all, KEEPS, STOP_CLIENTS",
         "never_assigned commit_marker messages_open topic_in_doubt, KEEPS, STOP_CLIENTS",
