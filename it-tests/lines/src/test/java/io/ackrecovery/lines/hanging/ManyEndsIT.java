@@ -293,6 +293,6 @@ class ManyEndsIT {
     }
 
     private static JsonNode json(String output) throws Exception {
-        return new ObjectMapper().readTree(output.replaceAll("(?m)^SLF4J.*$", ""));
+        return new ObjectMapper().readTree(output.replaceAll("(?m)^(SLF4J|WARNING).*$", ""));
     }
 }

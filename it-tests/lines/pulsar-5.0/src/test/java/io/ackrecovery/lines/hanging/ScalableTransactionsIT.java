@@ -212,6 +212,8 @@ class ScalableTransactionsIT {
         assertThat(api.send(SECOND, "commit", TOPIC)).startsWith("409");
 
         shell.paste(commands.get(0));
+        assertThat(shell.paste("pulsar-admin ack-recovery end-transaction --all-decided --yes"))
+                .contains("1 undecided");
         assertThat(shell.pasteRefused(commands.get(1)))
                 .as("the search finds the commit of the regular transaction")
                 .contains("the decision is unknown", "--accept-loss");
@@ -377,7 +379,7 @@ class ScalableTransactionsIT {
     private static List<String> commands(String output) {
         return output.lines()
                 .map(String::strip)
-                .filter(line -> line.startsWith("pulsar-admin ack-recovery end-transaction"))
+                .filter(line -> line.startsWith("pulsar-admin ack-recovery end-transaction --transaction"))
                 .toList();
     }
 
