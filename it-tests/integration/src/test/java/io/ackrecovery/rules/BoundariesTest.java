@@ -83,6 +83,9 @@ class BoundariesTest {
     /** A repair has its own threads, which serve no actor or callback. */
     private static final String REPAIR_THREADS = "io.ackrecovery.pulsar.operations.repair.Work";
 
+    /** So has each end-transaction that a broker runs. */
+    private static final String END_THREADS = "io.ackrecovery.pulsar.operations.hanging.run.OwnBroker";
+
     /** Waits on its own thread while the JVM exits. */
     private static final String EXIT_HOOK = "io.ackrecovery.pulsar.runtime.ExitHook";
 
@@ -240,6 +243,8 @@ class BoundariesTest {
             .doNotHaveFullyQualifiedName(OBSERVED_HANDLER)
             .and()
             .doNotHaveFullyQualifiedName(REPAIR_THREADS)
+            .and()
+            .doNotHaveFullyQualifiedName(END_THREADS)
             .and()
             .doNotHaveFullyQualifiedName(EXIT_HOOK)
             .should()

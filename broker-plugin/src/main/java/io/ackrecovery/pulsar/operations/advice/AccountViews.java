@@ -1,7 +1,7 @@
 package io.ackrecovery.pulsar.operations.advice;
 
 import io.ackrecovery.admin.TermNames;
-import io.ackrecovery.admin.hanging.FirstMessage;
+import io.ackrecovery.admin.messages.FirstMessage;
 import io.ackrecovery.operations.account.MessageOrigin;
 
 /** The account of a transaction, in the form of the admin API. */

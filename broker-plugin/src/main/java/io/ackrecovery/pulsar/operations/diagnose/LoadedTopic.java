@@ -2,7 +2,7 @@ package io.ackrecovery.pulsar.operations.diagnose;
 
 import com.google.common.collect.Range;
 import io.ackrecovery.admin.SubscriptionNames;
-import io.ackrecovery.admin.hanging.FirstMessage;
+import io.ackrecovery.admin.messages.FirstMessage;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.operations.account.MessageOrigin;
 import io.ackrecovery.operations.advice.CursorAdvice.Role;

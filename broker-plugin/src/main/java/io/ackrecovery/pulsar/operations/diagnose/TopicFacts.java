@@ -1,6 +1,6 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
-import io.ackrecovery.admin.hanging.FirstMessage;
+import io.ackrecovery.admin.messages.FirstMessage;
 import io.ackrecovery.operations.advice.CursorAdvice;
 import io.ackrecovery.operations.advice.CursorAdvice.Role;
 import io.ackrecovery.operations.bookies.CopyFacts;

@@ -1,7 +1,7 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
-import io.ackrecovery.admin.hanging.FirstMessage;
 import io.ackrecovery.admin.hanging.Participant;
+import io.ackrecovery.admin.messages.FirstMessage;
 import io.ackrecovery.operations.advice.Advice;
 import io.ackrecovery.operations.advice.EndAdvice;
 import io.ackrecovery.operations.advice.TopicAdvice;

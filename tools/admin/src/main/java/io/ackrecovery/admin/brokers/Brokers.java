@@ -1,6 +1,6 @@
 package io.ackrecovery.admin.brokers;
 
-import io.ackrecovery.admin.hanging.MessageKeys;
+import io.ackrecovery.admin.messages.MessageKeys;
 import io.ackrecovery.admin.recoveries.Addressed;
 import io.ackrecovery.admin.recoveries.Answer;
 import io.ackrecovery.admin.recoveries.Caller;

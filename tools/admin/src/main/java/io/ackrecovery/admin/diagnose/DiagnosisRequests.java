@@ -1,7 +1,7 @@
 package io.ackrecovery.admin.diagnose;
 
 import io.ackrecovery.admin.brokers.Brokers;
-import io.ackrecovery.admin.hanging.MessageKeys;
+import io.ackrecovery.admin.messages.MessageKeys;
 import io.ackrecovery.admin.recoveries.Addressed;
 import io.ackrecovery.admin.recoveries.Answer;
 import io.ackrecovery.admin.recoveries.Caller;

@@ -1,6 +1,7 @@
 package io.ackrecovery.admin.hanging;
 
 import io.ackrecovery.admin.history.Account;
+import io.ackrecovery.admin.messages.FirstMessage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,6 @@
 package io.ackrecovery.admin.hanging;
 
+import io.ackrecovery.admin.messages.FirstMessage;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

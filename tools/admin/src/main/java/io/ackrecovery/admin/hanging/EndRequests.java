@@ -1,6 +1,7 @@
 package io.ackrecovery.admin.hanging;
 
 import io.ackrecovery.admin.brokers.Brokers;
+import io.ackrecovery.admin.messages.MessageKeys;
 import io.ackrecovery.admin.recoveries.Answer;
 import io.ackrecovery.admin.recoveries.Request;
 import java.util.List;

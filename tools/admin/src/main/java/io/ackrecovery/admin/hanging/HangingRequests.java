@@ -2,6 +2,7 @@ package io.ackrecovery.admin.hanging;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.ackrecovery.admin.messages.MessageKeys;
 import io.ackrecovery.admin.recoveries.Answer;
 import io.ackrecovery.admin.recoveries.Json;
 import io.ackrecovery.admin.recoveries.Refusal;

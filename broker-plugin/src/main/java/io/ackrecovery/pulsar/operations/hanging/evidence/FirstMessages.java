@@ -1,7 +1,7 @@
 package io.ackrecovery.pulsar.operations.hanging.evidence;
 
-import io.ackrecovery.admin.hanging.FirstMessage;
 import io.ackrecovery.admin.hanging.HangingReport;
+import io.ackrecovery.admin.messages.FirstMessage;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.operations.account.MessageOrigin;
 import io.ackrecovery.pulsar.operations.advice.AccountViews;

@@ -1,8 +1,8 @@
 package io.ackrecovery.pulsar.operations.hanging.run;
 
 import io.ackrecovery.admin.hanging.EndPreview;
-import io.ackrecovery.admin.hanging.FirstMessage;
 import io.ackrecovery.admin.hanging.Participant;
+import io.ackrecovery.admin.messages.FirstMessage;
 import io.ackrecovery.operations.hanging.Fact;
 import io.ackrecovery.pulsar.operations.hanging.access.Requests;
 import java.util.Arrays;

@@ -1,4 +1,4 @@
-package io.ackrecovery.admin.hanging;
+package io.ackrecovery.admin.messages;
 
 import java.util.List;
 import java.util.stream.Stream;

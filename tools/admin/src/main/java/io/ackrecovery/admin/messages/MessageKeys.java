@@ -1,4 +1,4 @@
-package io.ackrecovery.admin.hanging;
+package io.ackrecovery.admin.messages;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;

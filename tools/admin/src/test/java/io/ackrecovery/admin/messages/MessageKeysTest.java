@@ -1,4 +1,4 @@
-package io.ackrecovery.admin.hanging;
+package io.ackrecovery.admin.messages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
