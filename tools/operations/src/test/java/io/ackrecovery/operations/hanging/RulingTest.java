@@ -197,7 +197,9 @@ class RulingTest {
                         EndAdvice.of(ruling).effectWithCautions(ABORT),
                         EndAdvice.of(ruling).warning().orElse("")))
                 .allMatch(text -> (text.contains("uncommitted") && text.contains("would hide")) == mayBeReused);
-        assertThat(ends(end -> allows(ruling, end))).isEqualTo("commit");
+        // Another log can have the abort of the scalable transaction with this id.
+        assertThat(ends(end -> allows(ruling, end))).isEqualTo(names.contains("scalable_unknown") ? "" : "commit");
+        assertThat(ends(end -> allows(ruling.afterSearch(), end))).isEqualTo("commit");
     }
 
     @ParameterizedTest
