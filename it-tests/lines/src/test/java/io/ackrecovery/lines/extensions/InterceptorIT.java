@@ -50,7 +50,7 @@ class InterceptorIT {
 
     private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static final String UNKNOWN_SKIP = "recoveries/unknown/skip";
-    private static final int MAX_BODY_BYTES = 8 * 1024;
+    private static final int MAX_BODY_BYTES = 64 * 1024;
 
     private static BrokerCluster cluster;
     private static RunningBroker owner;
