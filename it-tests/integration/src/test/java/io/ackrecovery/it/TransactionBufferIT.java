@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Compactions;
+import io.ackrecovery.it.support.HangingResource;
 import io.ackrecovery.it.support.Interception;
 import io.ackrecovery.it.support.LogLines;
 import io.ackrecovery.it.support.Pause;
@@ -19,6 +20,7 @@ import io.netty.buffer.Unpooled;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -437,7 +439,14 @@ class TransactionBufferIT {
             try (Consumer<Integer> consumer = broker.client().subscribe(topic)) {
                 assertThat(consumer.receive(5, TimeUnit.SECONDS)).isNull();
             }
-            recovery(topic).end(committed.toString(), "commit");
+            // The other topic's ledger is lost without an approval, and could have an abort.
+            HangingResource hanging = new HangingResource(broker);
+            assertThat(hanging.send(committed, "commit", topic))
+                    .startsWith("409")
+                    .contains("--accept-loss");
+            assertThat(hanging.send(
+                            committed, "commit", Map.of("topics", List.of(topic), "facts", List.of("loss_accepted"))))
+                    .startsWith("200");
             assertThat(delivered(topic, 15)).contains(1, 2, 50);
         } finally {
             broker.broker().getConfiguration().setAutoSkipNonRecoverableData(false);
