@@ -81,13 +81,20 @@ test_faults() {
   fault_test "faults-$1" --pulsar "$1" --seed 25
 }
 
+# Takes a file. Prints the test classes that took longest since it was written.
+print_slowest() {
+  find . -path '*/target/*-reports/TEST-*.xml' -newer "$1" \
+    -exec sed -n '/<testsuite /{s/.* name="[^"]*\.\([^"]*\)" time="\([0-9]*\).*/\2 \1/p;q}' {} \; |
+    sort -rn | awk 'NR == 1 { print "Slowest classes:" } NR <= 10 { printf "%5d s  %s\n", $1, $2 }'
+}
+
 # Takes "stop" or "continue" for what follows a failed stage, and the stages to run, by default all of the array
 # "stages", which --list prints. Those of the array "on_request" run only if they are named.
 # Passes each to the caller's function "stage". Nothing follows a failure of "install" or "build".
 # A run without named stages records its pass for bin/release.
 # shellcheck disable=SC2154
 run_stages() {
-  local after_failure=$1 name start status result failed=0 summary=() tree=
+  local after_failure=$1 name start status result failed=0 summary=() tree= began
   shift
   [ "${1:-}" != --list ] || { printf '%s\n' "${stages[@]}"; return; }
   if [ $# = 0 ]; then
@@ -101,11 +108,14 @@ run_stages() {
   for name in "$@"; do
     echo "=== $name"
     start=$SECONDS
+    began=$(mktemp)
     # Not in a condition, where Bash would ignore -e.
     set +e
     (set -e; stage "$name")
     status=$?
     set -e
+    print_slowest "$began"
+    rm "$began"
     result=ok
     [ "$status" = 0 ] || { result=FAILED; failed=1; }
     summary+=("$(printf '%-15s %-6s %5d s' "$name" "$result" $((SECONDS - start)))")

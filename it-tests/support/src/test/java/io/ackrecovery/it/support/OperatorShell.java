@@ -1,5 +1,9 @@
 package io.ackrecovery.it.support;
 
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.Deque;
+import java.net.URI;
+import java.io.File;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -9,7 +13,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** A shell in an ASCII locale, in which {@code pulsar-admin} has our commands and addresses one broker. Blocking. */
+/**
+ * A shell in an ASCII locale, in which {@code pulsar-admin} has our commands and addresses one broker. Blocking. The tool runs
+ * in a {@link ResidentAdmin}, unless a command sets {@code COLUMNS}.
+ */
 public final class OperatorShell {
 
     private static final Path BUILT =
@@ -18,6 +25,19 @@ public final class OperatorShell {
 
     /** The property selects the extension of another release. */
     private static final Path EXTENSION = BUILT.resolve(System.getProperty("ackrecovery.it.extension", ARCHIVE));
+
+    /** The -XX options favour a fast start. PulsarAdminIT has the JVM verify the extension. */
+    private static final String JAVA = """
+            exec "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m \
+            -XX:ReservedCodeCacheSize=240m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:-PrintWarnings \
+            --add-opens=java.base/java.lang=ALL-UNNAMED -Djava.io.tmpdir="$PWD\"""";
+
+    /** Tests look for sentences, wherever a terminal would break them. */
+    private static final String COLUMNS = "10000";
+
+    private record Resident(Process process, String port) {}
+
+    private static final Deque<Resident> IDLE = new ConcurrentLinkedDeque<>();
 
     private final Path folder;
 
@@ -35,14 +55,18 @@ public final class OperatorShell {
                 folder.resolve("client.conf"),
                 Stream.concat(clientConf.stream(), Stream.of("customCommandFactories=ack-recovery"))
                         .toList());
-        // The -XX options favour a fast start. PulsarAdminIT has the JVM verify the extension.
         Path script = Files.writeString(folder.resolve("pulsar-admin"), """
-                #!/bin/sh
-                exec "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m \\
-                  -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:-PrintWarnings \\
-                  --add-opens=java.base/java.lang=ALL-UNNAMED \\
-                  -Djava.io.tmpdir="$PWD" org.apache.pulsar.admin.cli.PulsarAdminTool client.conf "$@"
-                """);
+                #!/usr/bin/env bash
+                [ "$COLUMNS" = %s ] || %s org.apache.pulsar.admin.cli.PulsarAdminTool client.conf "$@"
+                exec 3<>"/dev/tcp/127.0.0.1/$RESIDENT_PORT"
+                printf '%%s\\0' "$PWD" $# "$@" >&3
+                while IFS= read -r -d '' field <&3; do
+                  [ "${field:0:1}" != x ] || exit "${field:1}"
+                  printf %%s "${field:1}" >&"${field:0:1}"
+                done
+                echo "The JVM of pulsar-admin has ended" >&2
+                exit 137
+                """.formatted(COLUMNS, JAVA));
         assertThat(script.toFile().setExecutable(true)).isTrue();
     }
 
@@ -74,19 +98,16 @@ public final class OperatorShell {
 
     public Result run(String command) throws IOException, InterruptedException {
         Path out = folder.resolve("pasted");
-        ProcessBuilder shell = new ProcessBuilder("sh", "-c", command)
-                .directory(folder.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(out.toFile());
-        shell.environment().put("PATH", folder + ":" + System.getenv("PATH"));
-        shell.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        shell.environment().put("CLASSPATH", Files.readString(BUILT.resolve("classpath")));
-        shell.environment().put("LC_ALL", "C");
-        // Tests look for sentences, wherever a terminal would break them.
-        shell.environment().put("COLUMNS", "10000");
+        Resident resident = takeResident();
+        ProcessBuilder shell = shell(folder, command).redirectErrorStream(true).redirectOutput(out.toFile());
+        shell.environment().put("RESIDENT_PORT", resident.port());
         Process process = shell.start();
         try {
-            boolean succeeded = process.waitFor(3, TimeUnit.MINUTES) && process.exitValue() == 0;
+            boolean ended = process.waitFor(3, TimeUnit.MINUTES);
+            if (ended) {
+                IDLE.push(resident);
+            }
+            boolean succeeded = ended && process.exitValue() == 0;
             String output = Files.readString(out);
             System.out.println("$ " + command + "\n" + output);
             return new Result(succeeded, output);
@@ -94,5 +115,32 @@ public final class OperatorShell {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();
         }
+    }
+
+    private static Resident takeResident() throws IOException {
+        Resident idle = IDLE.poll();
+        if (idle != null && idle.process().isAlive()) {
+            return idle;
+        }
+        // It unpacks the extension there.
+        Path home = Files.createTempDirectory(BUILT, "resident");
+        ProcessBuilder builder = shell(home, JAVA + " " + ResidentAdmin.class.getName())
+                .redirectError(home.resolve("err").toFile());
+        String ours = ResidentAdmin.class.getProtectionDomain().getCodeSource().getLocation().toString();
+        builder.environment().merge("CLASSPATH", File.pathSeparator + Path.of(URI.create(ours)), String::concat);
+        Process process = builder.start();
+        String port = process.inputReader().readLine();
+        assertThat(port).as("see %s", home.resolve("err")).matches("\\d+");
+        return new Resident(process, port);
+    }
+
+    private static ProcessBuilder shell(Path folder, String command) throws IOException {
+        ProcessBuilder shell = new ProcessBuilder("sh", "-c", command).directory(folder.toFile());
+        shell.environment().put("PATH", folder + ":" + System.getenv("PATH"));
+        shell.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        shell.environment().put("CLASSPATH", Files.readString(BUILT.resolve("classpath")));
+        shell.environment().put("LC_ALL", "C");
+        shell.environment().put("COLUMNS", COLUMNS);
+        return shell;
     }
 }
