@@ -3,7 +3,8 @@
 
 # The releases, the oldest first. Data of each must open, and the documented programs of the last one must work.
 # shellcheck disable=SC2034
-releases=(89fa5b84 f582c965 efd829a0 d5b4ac4c f1e48707 868805d6 de3d2b25 b11722a0 3c8a1cea 58963473 356b3061)
+releases=(89fa5b84 f582c965 efd829a0 d5b4ac4c f1e48707 868805d6 de3d2b25 b11722a0 3c8a1cea 58963473 356b3061
+  f16e25db)
 
 # The releases of Pulsar on which the tests tagged "control" have passed. On any other, .ci/run has these tests.
 controlled=(4.0.8 4.2.4 5.0.2)

@@ -28,9 +28,6 @@ final class BrokerProperties {
     private static final String ROOT = "ack-recovery";
     private static final String PREFIX = "ackRecovery";
 
-    /** Settings of 2.0.0 begin with this. As unknown names, they would keep an upgraded broker from starting. */
-    private static final String REMOVED = "ackRecoveryClusterOutage";
-
     /** A name whose start differs from the prefix in up to so many letters gets a warning. */
     private static final int MAX_TYPOS = 2;
 
@@ -68,7 +65,6 @@ final class BrokerProperties {
         Map<String, String> errors = new TreeMap<>();
         brokerConf.stringPropertyNames().stream()
                 .filter(name -> name.startsWith(PREFIX)
-                        && !isRemoved(name)
                         && keyOf(name).isEmpty())
                 .forEach(name -> errors.put(name, "broker.conf: " + describeUnknown(name)));
         return errors;
@@ -105,9 +101,7 @@ final class BrokerProperties {
         for (String name : byPrecedence) {
             String key = keyOf(name).orElse(null);
             if (key == null) {
-                if (isRemoved(name)) {
-                    warnings.accept(name + " is ignored, because a cluster no longer detects outages; delete it");
-                } else if (looksLikeOurs(letters(name))) {
+                if (looksLikeOurs(letters(name))) {
                     warnings.accept(describeUnknown(name));
                 }
             } else if (written.putIfAbsent(key, name) != null) {
@@ -119,10 +113,6 @@ final class BrokerProperties {
 
     private Optional<String> keyOf(String name) {
         return isCommentedOut(name) ? Optional.empty() : Optional.ofNullable(keysByLetters.get(letters(name)));
-    }
-
-    private static boolean isRemoved(String name) {
-        return letters(name).startsWith(letters(REMOVED));
     }
 
     /** Pulsar takes such a line for a property: a comment of another format, or one after a byte-order mark. */

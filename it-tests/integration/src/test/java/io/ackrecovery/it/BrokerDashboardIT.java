@@ -92,19 +92,9 @@ class BrokerDashboardIT {
         page.click("#history");
         page.await(
                 "#history-events", "transaction coordinator 0 on", "lost data skipped by", "Gap in entry ", ", sent ");
-        assertThat(browser.text("#history-dialog")).doesNotContain("transaction_coordinator_assign", "earlier release");
+        assertThat(browser.text("#history-dialog")).doesNotContain("transaction_coordinator_assign");
         screenshots("history");
 
-        // As a broker of 2.0.0 answers.
-        page.intercept("history?scope=brokers", """
-                async (send) => {
-                  const body = await (await send()).json();
-                  return Response.json({...body, problems: undefined, events: body.events.filter(({account}) => !account)});
-                }""");
-        browser.press(Dashboard.ESCAPE);
-        page.click("#history");
-        page.await("#history-message", "stored records are missing");
-        assertThat(browser.text("#history-events")).contains("transaction coordinator 0 on", "stopped");
     }
 
     @Test

@@ -149,7 +149,6 @@ final class GovernorAccounts {
                 permits,
                 retries,
                 settings.retriesPerSecond(retries),
-                false,
                 start);
     }
 

@@ -14,7 +14,6 @@ import com.fasterxml.jackson.annotation.JsonInclude;
  * @param permits concurrent attempts of recoveries that have not failed
  * @param retries concurrent attempts of recoveries that have failed, in addition
  * @param retriesPerSecond retries that may start per second
- * @param outage whether a governor of 2.0.0 holds back retries; later ones never do
  * @param start the retries that a node without fixed limits starts with, instead of the limits above
  */
 record NodeLease(
@@ -26,6 +25,5 @@ record NodeLease(
         int permits,
         int retries,
         double retriesPerSecond,
-        boolean outage,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) int start)
         implements ClusterMessage {}

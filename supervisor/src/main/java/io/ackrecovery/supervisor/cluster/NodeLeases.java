@@ -61,11 +61,9 @@ final class NodeLeases {
             int start = Math.max(1, lease.start());
             return new PermitLease(PermitShare.unpaced(0), PermitShare.unpaced(start), sent + term, attemptLimit, true);
         }
-        // Every governor reserves the fallback for this node, also one that leases less.
-        boolean heldBack = lease.outage() && lease.retries() <= fallback.permits();
         last = new PermitLease(
                 PermitShare.unpaced(lease.permits()),
-                heldBack ? fallback : new PermitShare(lease.retries(), lease.retriesPerSecond()),
+                new PermitShare(lease.retries(), lease.retriesPerSecond()),
                 sent + term,
                 attemptLimit);
         return last;

@@ -37,14 +37,5 @@ record NodeReport(
     /** @param failing the count of the node's {@link OutcomeGauge} */
     record Outcomes(int failing) {
         static final Outcomes NONE = new Outcomes(0);
-
-        /**
-         * A governor of 2.0.0 holds back all retries once the failing recoveries are a large share of this number, until
-         * nodes report successes. This node reports none, so it keeps that share small.
-         */
-        @JsonProperty
-        int heardOf() {
-            return 100_000;
-        }
     }
 }

@@ -36,7 +36,7 @@ class ClusterMessageTest {
     private static final NodeReport REPORT = new NodeReport(
             "n1", "h:1", 40, new PermitUse(5, 9, 6, 2, 1, 4), 3, 77, 11, new NodeReport.Outcomes(1), List.of("h:2"));
 
-    /** A message and its bytes as written by the first version. */
+    /** A message and its bytes as written by this version. */
     private record Sample(ClusterMessage message, String bytes) {
         String type() {
             return message.getClass().getName();
@@ -56,7 +56,7 @@ class ClusterMessageTest {
     static Stream<Sample> samples() {
         return Stream.of(
                 new Sample(new ReportMessage(REPORT, actor("link")), Golden.REPORTED),
-                new Sample(new NodeLease("n1", 3, 77, 12, 40, 5, 2, 2.5, true, 0), Golden.LEASE),
+                new Sample(new NodeLease("n1", 3, 77, 12, 40, 5, 2, 2.5, 0), Golden.LEASE),
                 new Sample(new PeerRequest("h:1", "question", actor("asker")), Golden.QUESTION),
                 new Sample(new PeerReply("h:1", "answer"), Golden.ANSWER),
                 new Sample(new PeerReplyPart("h:1", 1, 2, "text"), Golden.PART));
@@ -75,7 +75,7 @@ class ClusterMessageTest {
 
     @ParameterizedTest
     @MethodSource("samples")
-    void writesTheBytesOfTheFirstVersion(Sample sample) {
+    void writesTheSameBytes(Sample sample) {
         assertThat(HexFormat.of()
                         .formatHex(SERIALIZATION.serialize(sample.message()).get()))
                 .isEqualTo(sample.bytes());
@@ -83,7 +83,7 @@ class ClusterMessageTest {
 
     @ParameterizedTest
     @MethodSource("samples")
-    void readsTheBytesOfTheFirstVersion(Sample sample) {
+    void readsTheseBytes(Sample sample) {
         assertThat(read(sample.type(), HexFormat.of().parseHex(sample.bytes()))).isEqualTo(sample.message());
     }
 
@@ -111,14 +111,16 @@ class ClusterMessageTest {
     }
 
     @Test
-    void readsAReportWithTheCountsOfTheFormerOutageRule() {
-        assertThat(read(ReportMessage.class.getName(), HexFormat.of().parseHex(Golden.REPORTED_WITH_OUTAGE)))
+    void readsTheFurtherFieldsOfTheLastRelease() {
+        assertThat(read(ReportMessage.class.getName(), HexFormat.of().parseHex(Golden.RELEASED_REPORT)))
                 .isEqualTo(new ReportMessage(REPORT, actor("link")));
+        assertThat(read(NodeLease.class.getName(), HexFormat.of().parseHex(Golden.RELEASED_LEASE)))
+                .isEqualTo(new NodeLease("n1", 3, 77, 12, 40, 5, 2, 2.5, 0));
     }
 
     @Test
     void aLeaseCarriesItsStart() {
-        NodeLease lease = new NodeLease("n1", 3, 77, 12, 40, 5, 2, 2.5, true, 24);
+        NodeLease lease = new NodeLease("n1", 3, 77, 12, 40, 5, 2, 2.5, 24);
         assertThat(read(
                         NodeLease.class.getName(),
                         SERIALIZATION.serialize(lease).get()))

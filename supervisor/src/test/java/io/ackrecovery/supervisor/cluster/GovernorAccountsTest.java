@@ -240,18 +240,9 @@ class GovernorAccountsTest {
     void noLeaseStopsTheRetriesOfANodeWithoutFixedLimits() {
         NodeLeases node = new NodeLeases("a", TestSettings.governor(""), () -> 0);
         long report = node.report("a", null, OUTAGE, List.of()).number();
-        PermitLease lease = node.accept(new NodeLease("a", 1, 1, 1, report, 4, 0, 0.2, true, 0));
+        PermitLease lease = node.accept(new NodeLease("a", 1, 1, 1, report, 4, 0, 0.2, 0));
         assertThat(lease.retries()).isEqualTo(PermitShare.unpaced(1));
         assertThat(lease.grows()).isTrue();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"0, 4", "1, 4", "4, 4", "8, 8"})
-    void aNodeKeepsItsFallbackWhileAnOlderGovernorHoldsBackRetries(int leased, int used) {
-        NodeLeases node = new NodeLeases("a", TestSettings.governor("fallback-permits = 4"), () -> 0);
-        long report = node.report("a", null, OUTAGE, List.of()).number();
-        PermitLease lease = node.accept(new NodeLease("a", 1, 1, 1, report, 4, leased, 25, true, 0));
-        assertThat(lease.retries()).isEqualTo(used == 4 ? PermitShare.unpaced(4) : new PermitShare(used, 25));
     }
 
     private void failAll() {

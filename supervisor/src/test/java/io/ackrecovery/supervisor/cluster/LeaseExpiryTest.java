@@ -113,6 +113,6 @@ class LeaseExpiryTest {
 
     /** Answers the first report. */
     private static NodeLease lease(long governor, long grant) {
-        return new NodeLease("a", 1, governor, grant, 1, 5, 5, 10, false, 5);
+        return new NodeLease("a", 1, governor, grant, 1, 5, 5, 10, 5);
     }
 }

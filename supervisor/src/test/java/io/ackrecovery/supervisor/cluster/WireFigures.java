@@ -35,7 +35,7 @@ public final class WireFigures {
             ReportMessage reported =
                     new ReportMessage(report, kit.<NodeLease>createTestProbe().ref());
             NodeLease lease = new NodeLease(
-                    report.node(), 3, report.governor(), report.grant(), report.number(), 4, 4, 4.5, false, 1);
+                    report.node(), 3, report.governor(), report.grant(), report.number(), 4, 4, 4.5, 1);
             byte[] bytes = wire.serialize(reported).get();
             int serializer = wire.findSerializerFor(reported).identifier();
             String manifest = Serializers.manifestFor(wire.findSerializerFor(reported), reported);

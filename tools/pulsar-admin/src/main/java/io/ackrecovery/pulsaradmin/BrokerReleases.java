@@ -6,10 +6,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.pulsar.client.admin.PulsarAdminException;
 
-/** Refuses brokers before release 2.0.0, whose answers lack the fields for cautions. Asks each broker once. Thread-safe. */
+/** Refuses brokers before release 3.0.0, whose answers lack fields that the commands read. Asks each broker once. Thread-safe. */
 final class BrokerReleases {
 
-    private static final Pattern TOO_OLD = Pattern.compile("[01]\\.");
+    private static final Pattern TOO_OLD = Pattern.compile("[012]\\.");
     private static final Pattern FORWARDED = Pattern.compile("brokers/[^/]+/");
 
     private final BrokerApi.Call get;
@@ -22,8 +22,8 @@ final class BrokerReleases {
     }
 
     static PulsarAdminException tooOld() {
-        return AckRecoveryCommands.refusal("A broker runs a release of the plug-in before 2.0.0."
-                + " Upgrade all brokers to 2.0.0 first, and use the extension of their release until then");
+        return AckRecoveryCommands.refusal("A broker runs a release of the plug-in before 3.0.0."
+                + " Upgrade all brokers to 3.0.0 first, and use the extension of their release until then");
     }
 
     /** Checks the broker that gets a request for this path, and the one to which it forwards that. */

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 /** Prints who sent the first message of a transaction, when, and with which key. */
 record FirstMessageText(JsonNode message) {
 
-    /** The earliest that these answers of brokers have. A broker of 2.0.0 sends none. */
+    /** The earliest that these answers of brokers have. */
     static Optional<FirstMessageText> of(Stream<JsonNode> answers) {
         return answers.map(answer -> answer.path("firstMessage"))
                 .filter(JsonNode::isObject)

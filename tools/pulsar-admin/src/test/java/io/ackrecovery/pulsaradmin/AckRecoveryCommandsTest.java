@@ -25,7 +25,7 @@ class AckRecoveryCommandsTest {
 
     private static final String LOG = "recoveries/t%2Fn%2Fpersistent%2Forders-billing__transaction_pending_ack";
     private static final String TWO_BROKERS = "{\"brokers\": [\"a\", \"b\"]}";
-    private static final String TOO_OLD = "a release of the plug-in before 2.0.0";
+    private static final String TOO_OLD = "a release of the plug-in before 3.0.0";
     private static final String TOPIC = "persistent://t/n/orders";
     private static final String RUNNING =
             "{\"id\": \"7\", \"broker\": \"a\", \"done\": false, \"summary\": \"Asking\"}";
@@ -460,7 +460,7 @@ class AckRecoveryCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.1.0-SNAPSHOT", "1.0.0", "1.7.0", "1.10.0"})
+    @ValueSource(strings = {"0.1.0-SNAPSHOT", "1.0.0", "1.10.0", "2.0.0"})
     void anOldBrokerIsRefusedBeforeAnyCommand(String release) {
         broker.on("GET version", 200, version(release));
 
@@ -475,7 +475,7 @@ class AckRecoveryCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"2.0.0", "3.0.0-rc.1", "10.0.0", "unknown"})
+    @ValueSource(strings = {"3.0.0", "3.1.0-rc.1", "10.0.0", "20.0.0", "unknown"})
     void otherReleasesAreAccepted(String release) throws Exception {
         broker.on("GET version", 200, version(release)).on("GET diagnosis/cluster", 200, "{}");
 
@@ -508,7 +508,7 @@ class AckRecoveryCommandsTest {
     void aBrokerWhoseVersionCannotBeForwardedIsNotCalledOld() throws Exception {
         String quiet = "{\"checkedAt\": \"now\"}";
         broker.on("GET brokers", 200, TWO_BROKERS)
-                .on("GET brokers/a/version", 200, version("2.0.0"))
+                .on("GET brokers/a/version", 200, version("3.0.0"))
                 .on("GET brokers/a/hanging/now", 200, quiet)
                 .on("GET brokers/b/version", 502, "{\"error\":\"broker b does not have the plug-in\"}");
         assertFails("broker b does not have the plug-in", "find-hanging", Map.of());

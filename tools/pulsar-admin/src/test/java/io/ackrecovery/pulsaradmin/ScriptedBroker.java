@@ -77,9 +77,9 @@ final class ScriptedBroker implements AutoCloseable {
         return true;
     }
 
-    /** Answers as a broker of release 2.0.0 in a cluster of all brokers. */
+    /** Answers as a broker of release 3.0.0 in a cluster of all brokers. */
     ScriptedBroker joined() {
-        return on("GET version", 200, version("2.0.0"))
+        return on("GET version", 200, version("3.0.0"))
                 .on("GET cluster", 200, "{\"state\":\"joined\",\"broker\":\"a\",\"unresponsive\":[]}");
     }
 

@@ -107,7 +107,6 @@ record BrokerFacts(
      * @param old the transactions that the coordinators of this broker have had open for long
      * @param hasSkipped whether a recent skip in this broker outdates the periodic checks of all
      * @param cautions the lasting ones of the hanging transactions
-     * @param held null from a broker of 2.0.0, which also looks only at cursors for which a consumer waits
      */
     record Transactions(
             int readyCoordinators,
@@ -117,7 +116,7 @@ record BrokerFacts(
             List<HangingReport.NotKnown> notKnown,
             boolean hasSkipped,
             List<String> cautions,
-            @Nullable HeldTopics held) {
+            HeldTopics held) {
 
         static final Transactions NONE = new Transactions(0, false, Sample.NONE, Sample.NONE, List.of());
 

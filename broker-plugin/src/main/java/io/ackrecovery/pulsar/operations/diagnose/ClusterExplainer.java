@@ -67,11 +67,6 @@ record ClusterExplainer(ClusterFacts seen, long now) {
             lines.add("Not checked: " + count(untried, "cursor that stands", "cursors that stand")
                     + " still, beyond the sample of each broker.");
         }
-        int earlier = sum(broker -> broker.transactions().held() == null ? 1 : 0);
-        if (earlier > 0) {
-            lines.add("Not checked: subscriptions without a consumer, and all the topics that transactions block, on "
-                    + count(earlier, "broker", "brokers") + " of an earlier release.");
-        }
         lines.add("Not checked: slow consumers, scalable topics, topic policies, and ledgers beyond a sample."
                 + " audit reads the logs.");
         return lines;

@@ -51,7 +51,7 @@ record HeldTopicFindings(ClusterFacts seen) {
     }
 
     private Stream<HeldTopics> heldTopics() {
-        return transactions().flatMap(broker -> Stream.ofNullable(broker.held()));
+        return transactions().map(Transactions::held);
     }
 
     /**
@@ -74,10 +74,10 @@ record HeldTopicFindings(ClusterFacts seen) {
                 reported.stream().anyMatch(Places::hasMore));
         TopicList possible = TopicList.of(
                 transactions()
-                        .filter(broker -> places.isEmpty() || broker.held() == null)
+                        .filter(broker -> places.isEmpty())
                         .flatMap(broker -> kind.apply(broker).oldest().stream())
                         .map(Held::topic)
-                        .filter(topic -> !topic.isEmpty() && !blocked.names().contains(topic)),
+                        .filter(topic -> !topic.isEmpty()),
                 false);
         Stream.of(blocked.names().stream(), places.stream().map(Place::topic).sorted(), possible.names().stream())
                 .flatMap(names -> names)
@@ -93,9 +93,6 @@ record HeldTopicFindings(ClusterFacts seen) {
         }
         if (!blocked.names().isEmpty() && !pending.names().isEmpty()) {
             draft.detail("Acknowledgements stay pending in " + pending.all("subscriptions") + ".");
-        }
-        if (!places.isEmpty() && !possible.names().isEmpty()) {
-            draft.detail("Consumers of " + possible.all("topics") + " can be blocked too.");
         }
         return draft;
     }

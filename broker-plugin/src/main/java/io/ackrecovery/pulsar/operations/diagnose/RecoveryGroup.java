@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param problem null if the recoveries are slow, and have not failed
  * @param since the earliest beginning, in milliseconds since 1970
  * @param examples the first recoveries by the name of the log, so that each broker gives the same steps
- * @param further the next ones, which get their commands too. A broker of 2.0.0 sends none, and would print all examples
+ * @param further the next ones, which get their commands too
  * @param bookies the bookies that store the unavailable entries, if known
  */
 record RecoveryGroup(
@@ -25,7 +25,7 @@ record RecoveryGroup(
         int count,
         long since,
         List<RecoveryFacts> examples,
-        @Nullable List<RecoveryFacts> further,
+        List<RecoveryFacts> further,
         List<String> bookies) {
 
     static final int MAX_EXAMPLES = 3;
@@ -61,9 +61,7 @@ record RecoveryGroup(
 
     /** The examples, and then the further recoveries. */
     List<RecoveryFacts> listed() {
-        return further == null
-                ? examples
-                : Stream.concat(examples.stream(), further.stream()).toList();
+        return Stream.concat(examples.stream(), further.stream()).toList();
     }
 
     /** Replaces what is {@link #listed}. */

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param suspects the bookies that a sample of ledgers has shown to be down, empty or faulty
  * @param omitted what a failure or a limit has left out, as clauses
  * @param untriedCursors the cursors that stand still beyond the sample
- * @param missing null in the answer of release 2.0.0
  */
 record StorageFacts(
         List<Symptom> failedLoads,
@@ -23,7 +22,7 @@ record StorageFacts(
         List<String> suspects,
         List<String> omitted,
         int untriedCursors,
-        @Nullable List<MissingLedgerFindings.Missing> missing) {
+        List<MissingLedgerFindings.Missing> missing) {
 
     StorageFacts(
             List<Symptom> failedLoads,

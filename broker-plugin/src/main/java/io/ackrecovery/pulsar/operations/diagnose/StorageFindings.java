@@ -60,8 +60,7 @@ record StorageFindings(ClusterFacts seen) {
                         topic -> BookieAdvice.forUnreadable(Disks.UNKNOWN))
                 .ifPresent(found::add);
         MissingLedgerFindings.inCluster(seen.storage()
-                        .flatMap(broker -> Stream.ofNullable(broker.missing()))
-                        .flatMap(List::stream)
+                        .flatMap(broker -> broker.missing().stream())
                         .toList())
                 .ifPresent(found::add);
         return found;

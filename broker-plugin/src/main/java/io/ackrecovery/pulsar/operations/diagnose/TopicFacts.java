@@ -85,7 +85,7 @@ record TopicFacts(
      * @param position its first message, or the end of its cumulative acknowledgement; null for individual ones
      * @param since the publish time of that first message, in milliseconds since 1970
      * @param inDoubt whether skipped entries of the topic may have ended it
-     * @param firstMessage null for acknowledgements, if the message was not read, and from a broker of 2.0.0
+     * @param firstMessage null for acknowledgements, and if the message was not read
      */
     record Hold(
             TxnId transaction,
@@ -117,8 +117,7 @@ record TopicFacts(
      * @param backlog the entries after the mark-delete position
      * @param unread the entries after the read position that no transaction holds back
      * @param progress changes whenever the subscription reads or delivers
-     * @param unreadable the first entry that it is known to need and cannot read. Brokers of 2.0.0 look only for a consumer
-     *     that waits
+     * @param unreadable the first entry that it is known to need and cannot read
      * @param untried whether an entry was not read, because the limit of reads was reached
      * @param logOwner describes the other subscription that has this one's pending-ack log; null if there is none
      */

@@ -60,18 +60,6 @@ class HeldTopicFindingsTest {
     }
 
     @Test
-    void theTopicsOfAnEarlierReleaseAreNamedAsFarAsItKnowsThem() {
-        hangsIn(Stream.of(new Place(TOPIC + "old", null)));
-        ((ObjectNode) gathered.answers().get("b:0").get("transactions")).remove("held");
-        assertThat(finding().summary()).isEqualTo("Consumers of t/n/old can be blocked.");
-        assertThat(explain().checked()).anyMatch(line -> line.contains("on 1 broker of an earlier release"));
-
-        hangsIn(Stream.of(new Place(TOPIC + "new", null)));
-        assertThat(finding().summary()).isEqualTo("Consumers of t/n/new are blocked.");
-        assertThat(finding().details()).contains("Consumers of t/n/old can be blocked too.");
-    }
-
-    @Test
     void theTopicsOfOtherCoordinatorsAreNeitherNamedNorInTheWay() {
         List<Open> open = Stream.concat(
                         IntStream.range(0, 3000)

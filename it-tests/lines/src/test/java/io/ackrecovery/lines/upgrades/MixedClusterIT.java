@@ -33,8 +33,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A broker with an earlier release and one with this build share a cluster. Both authorize their clients, and the trust
- * store is the one that the manual of 1.4.0 describes. The property names a folder of {@code .ci/releases.sh}.
+ * A broker with an earlier release and one with this build share a cluster. Both authorize their clients.
+ * The property names a folder of {@code .ci/releases.sh}.
  */
 @EnabledIfSystemProperty(named = "ackrecovery.it.release", matches = ".+")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
@@ -71,7 +71,6 @@ class MixedClusterIT {
                 install("current", withTls("current"), "ackRecoverySupervisorPaceRetries=true"));
     }
 
-    /** The upgraded broker still has a setting that only the release knows. */
     @Test
     void withoutTlsTheVersionsShareFixedLimits() throws Exception {
         Broker current = install("current", withFixedLimits());
@@ -80,7 +79,6 @@ class MixedClusterIT {
 
         assertThat(view(current).get("nodes"))
                 .allMatch(node -> node.at("/summary/permits/retryLimit").asInt() == FALLBACK_PERMITS);
-        assertThat(current.home().resolve("out")).content().contains("ackRecoveryClusterOutageStep is ignored");
     }
 
     private void shareLeasesUnderEachGovernor(Broker released, Broker current) throws Exception {
@@ -106,7 +104,7 @@ class MixedClusterIT {
                 "ackRecoveryClusterEnabled=true",
                 "ackRecoveryClusterPort=" + FreePort.take(),
                 "ackRecoveryClusterFallbackPermits=" + FALLBACK_PERMITS,
-                "ackRecoveryClusterOutageStep=2s");
+                "ackRecoveryClusterFixedLimits=true");
     }
 
     private Broker installRelease(List<String> node) throws Exception {

@@ -75,22 +75,6 @@ class MixedDashboardIT {
                     assertThat(near.client().deliveredBeforeNext(consumer)).containsExactly(1, 2);
                 }
             }
-
-            assertASkipHasItsButtonWithoutTheFieldRuns(near, page);
         }
-    }
-
-    /** A balancer can pass the diagnosis to a broker of 2.0.0. */
-    private static void assertASkipHasItsButtonWithoutTheFieldRuns(RunningBroker near, Dashboard page)
-            throws Exception {
-        page.intercept(
-                "search=false",
-                "async (send) => Response.json(JSON.parse(await (await send()).text(), (name, value) => name === 'runs' ? undefined : value))");
-        near.writeDamagedLog(NEAR + "payments");
-        near.unload(NEAR + "payments");
-        near.broker().getAdminClient().topics().getSubscriptions(NEAR + "payments");
-        page.await("#retry-all", "Retry 1 stopped");
-        page.click("#health [aria-label^='Preview the skip']");
-        page.await("#preview-gap", "ledger");
     }
 }

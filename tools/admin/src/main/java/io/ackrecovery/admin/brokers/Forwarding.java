@@ -40,7 +40,7 @@ public record Forwarding(String broker, Request request, Optional<Origin> origin
     /** A second value of {@link #CHECKS}, without which a broker that authorizes answers no read. */
     private static final String READS = "reads";
 
-    /** A further value, with which the sender promises to check its caller's right to keys. 2.0.0 does not send it. */
+    /** A further value, with which the sender promises to check its caller's right to keys. */
     private static final String KEYS = "keys";
 
     /** The longest name of a caller. It leaves room for the sender in a line of the audit log. */

@@ -44,12 +44,6 @@ public record RecoveryRequest(Type type, String id, String subject, String after
         return new RecoveryRequest(Type.page, null, null, after, limit, null);
     }
 
-    /** A node of 2.0.0 refuses to send an answer above one message unless the request has this field. */
-    @JsonProperty
-    boolean acceptsParts() {
-        return true;
-    }
-
     static RecoveryRequest of(Type type, String id, String from) {
         return new RecoveryRequest(type, id, null, null, 0, from);
     }

@@ -174,19 +174,6 @@ class LargeAnswersTest {
         }
     }
 
-    @Test
-    void aNodeOfTheLastReleaseIsAskedForAnswersInParts() throws Exception {
-        List<String> questions = new CopyOnWriteArrayList<>();
-        owner.answer(question -> {
-            questions.add(question);
-            return ofOwner.answerNode(question);
-        });
-
-        get("api/v1/recoveries/" + COORDINATOR, "");
-
-        assertThat(questions).hasSize(2).allMatch(question -> question.contains("\"acceptsParts\":true"));
-    }
-
     private static ClusterAnswers ask(String question) throws Exception {
         return asker.ask(owner.address(), question).toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }

@@ -65,9 +65,7 @@ function buttonFor({address, recoveries}, action, topics) {
  *
  * @param page {access, address, recoveries}
  */
-export const stepButtons = (page) => ({runs, skips, topics = []}) => {
-  // A broker of 2.0.0 describes only a skip.
-  const action = runs ?? (skips && {name: "skip", ...skips});
+export const stepButtons = (page) => ({runs: action, topics = []}) => {
   const created = action && !(page.access.commandsRefused && COMMANDS.includes(action.name)) && buttonFor(page, action, topics);
   return created ? [element("p", created)] : [];
 };

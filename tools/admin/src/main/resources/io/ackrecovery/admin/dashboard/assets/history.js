@@ -58,9 +58,7 @@ function subject(event) {
 }
 
 function message(body) {
-  // Only a broker that has read the stored records answers with their problems.
-  const problems = body.problems ?? (IS_BROKER ? ["The stored records are missing, because the broker that has answered runs an earlier release."] : []);
-  return [missingText(addMissing(body)), ...problems].filter(Boolean).join(" ")
+  return [missingText(addMissing(body)), ...(body.problems ?? [])].filter(Boolean).join(" ")
     || (body.events.length === 0 ? "No recovery has stopped, and there were no commands." : "");
 }
 
