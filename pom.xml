@@ -90,9 +90,11 @@
     <test.jvm.opens>${test.jvm.servers} -Dotel.sdk.disabled=true</test.jvm.opens>
     <test.jvm.memory>-Xmx1g -XX:MaxDirectMemorySize=512m</test.jvm.memory>
     <!-- For a fast start: tests end before the optimizing compiler has paid off. Without that compiler, the code cache
-      would have 48 MB, which a broker fills. -->
+      would have 48 MB, which a broker fills. Most of a broker's start goes into Jersey's model of Pulsar's routes. -->
     <test.jvm.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:MetaspaceSize=256m
-      -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Dzookeeper.forceSync=no ${test.jvm.verifier}</test.jvm.compiler>
+      -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Dzookeeper.forceSync=no ${test.jvm.verifier}
+      -Djersey.config.allowSystemPropertiesProvider=true -Djersey.config.server.resource.validation.disable=true
+      -Djersey.config.server.wadl.disableWadl=true</test.jvm.compiler>
     <test.jvm.verifier>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.verifier>
   </properties>
 

@@ -156,11 +156,6 @@ public final class RecoverySupervisor {
         public Recover<R> allowingSkips() {
             return new Recover<>(id, request, true, urgent, replyTo);
         }
-
-        /** Returns a copy that waits for no recovery that is not urgent. */
-        public Recover<R> asUrgent() {
-            return new Recover<>(id, request, skipAllowed, true, replyTo);
-        }
     }
 
     /**

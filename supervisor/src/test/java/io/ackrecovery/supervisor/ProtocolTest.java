@@ -135,7 +135,6 @@ class ProtocolTest {
         ActorRef<Outcome> replyTo = TestInbox.<Outcome>create().getRef();
         Recover<String> recover = Recover.of("a", "", replyTo);
         assertThat(recover.allowingSkips()).isEqualTo(new Recover<>("a", "", true, false, replyTo));
-        assertThat(recover.asUrgent()).isEqualTo(new Recover<>("a", "", false, true, replyTo));
 
         Failed failed = Failed.of("a", 1, new TestFailures.Lost());
         assertThat(failed.afterProgress()).isEqualTo(new Failed("a", 1, failed.cause(), true, false));

@@ -92,8 +92,7 @@ public final class SupervisorHarness {
     }
 
     TestInbox<Outcome> recoverUrgently(String id) {
-        return ask(
-                replyTo -> RecoverySupervisor.Recover.of(id, "request", replyTo).asUrgent());
+        return ask(replyTo -> new RecoverySupervisor.Recover<>(id, "request", false, true, replyTo));
     }
 
     public TestInbox<RecoverySupervisor.Closed> close(String id) {

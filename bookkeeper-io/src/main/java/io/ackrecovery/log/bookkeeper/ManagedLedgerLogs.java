@@ -1,6 +1,5 @@
 package io.ackrecovery.log.bookkeeper;
 
-import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogKind;
@@ -112,41 +111,13 @@ public final class ManagedLedgerLogs implements PendingAckLogs {
     /**
      * Like {@link #creatingMissing}, for a caller that continues to write to the log. The caller closes the parts. {@link
      * ManagedLedgerLog#asOfNow} creates a log from them.
-     */
-    public CompletableFuture<LogParts> openParts(String name, Set<Long> abandoned) {
-        return openParts(name, abandoned, () -> true);
-    }
-
-    /**
-     * Like {@link #openParts(String, Set)}, for a caller that may give up while the last ledger is checked.
      *
+     * @param knownLost a missing last ledger among these counts as lost, although it may look unused by now
+     * @param likelyLast the last ledger in an earlier list. Saves a round trip if it still is, and has no other effect
+     * @param lastLedger checks the last ledger before it is recovered, if it exists; its failure fails the call
      * @param mayOpen asked at most once, right before the previous owner is fenced; false fails the call with {@link
      *     LogUnavailable}
      */
-    public CompletableFuture<LogParts> openParts(String name, Set<Long> abandoned, BooleanSupplier mayOpen) {
-        return openParts(name, abandoned, ApprovedGaps.NONE, mayOpen);
-    }
-
-    /** @param approved a missing last ledger among these counts as lost, although it may look unused by now */
-    public CompletableFuture<LogParts> openParts(
-            String name, Set<Long> abandoned, ApprovedGaps approved, BooleanSupplier mayOpen) {
-        return openParts(name, abandoned, approved.ledgers(), ANY_LEDGER, mayOpen);
-    }
-
-    /**
-     * @param knownLost a missing last ledger among these counts as lost
-     * @param lastLedger checks the last ledger before it is recovered, if it exists; its failure fails the call
-     */
-    public CompletableFuture<LogParts> openParts(
-            String name,
-            Set<Long> abandoned,
-            Set<Long> knownLost,
-            Function<LedgerMetadata, CompletableFuture<Void>> lastLedger,
-            BooleanSupplier mayOpen) {
-        return openParts(name, abandoned, knownLost, Optional.empty(), lastLedger, mayOpen);
-    }
-
-    /** @param likelyLast the last ledger in an earlier list. Saves a round trip if it still is, and has no other effect */
     public CompletableFuture<LogParts> openParts(
             String name,
             Set<Long> abandoned,

@@ -64,8 +64,7 @@ final class BrokerProperties {
     Map<String, String> unknown(Properties brokerConf) {
         Map<String, String> errors = new TreeMap<>();
         brokerConf.stringPropertyNames().stream()
-                .filter(name -> name.startsWith(PREFIX)
-                        && keyOf(name).isEmpty())
+                .filter(name -> name.startsWith(PREFIX) && keyOf(name).isEmpty())
                 .forEach(name -> errors.put(name, "broker.conf: " + describeUnknown(name)));
         return errors;
     }

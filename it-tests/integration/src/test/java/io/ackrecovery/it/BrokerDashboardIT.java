@@ -94,7 +94,6 @@ class BrokerDashboardIT {
                 "#history-events", "transaction coordinator 0 on", "lost data skipped by", "Gap in entry ", ", sent ");
         assertThat(browser.text("#history-dialog")).doesNotContain("transaction_coordinator_assign");
         screenshots("history");
-
     }
 
     @Test

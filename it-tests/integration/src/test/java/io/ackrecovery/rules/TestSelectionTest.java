@@ -49,7 +49,7 @@ class TestSelectionTest {
     @Test
     void theScriptsSelectOnlyTagsAndClassesThatExist() {
         assertThat(selectedByScripts())
-                .contains("short", "version", "also-5.0", "ThrowingCallsIT")
+                .contains("short", "version", "on-5.0", "ThrowingCallsIT")
                 .isSubsetOf(LINE_CLASSES.stream()
                         .flatMap(file -> Stream.concat(Stream.of(name(file)), matches(TAG, file).stream()))
                         .toList());
@@ -71,7 +71,7 @@ class TestSelectionTest {
                 .isNotEmpty()
                 .allSatisfy(file -> assertThat(matches("(?m)^" + TAG, file))
                         .as(file)
-                        .contains(file.split("/")[2].replace("pulsar", "also")));
+                        .contains(file.split("/")[2].replace("pulsar", "on")));
     }
 
     @Test

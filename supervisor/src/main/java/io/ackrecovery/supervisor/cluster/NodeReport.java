@@ -1,6 +1,5 @@
 package io.ackrecovery.supervisor.cluster;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import io.ackrecovery.supervisor.permit.PermitUse;
 import java.util.List;
 

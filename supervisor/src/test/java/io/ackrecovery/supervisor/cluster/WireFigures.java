@@ -34,8 +34,8 @@ public final class WireFigures {
                     List.of());
             ReportMessage reported =
                     new ReportMessage(report, kit.<NodeLease>createTestProbe().ref());
-            NodeLease lease = new NodeLease(
-                    report.node(), 3, report.governor(), report.grant(), report.number(), 4, 4, 4.5, 1);
+            NodeLease lease =
+                    new NodeLease(report.node(), 3, report.governor(), report.grant(), report.number(), 4, 4, 4.5, 1);
             byte[] bytes = wire.serialize(reported).get();
             int serializer = wire.findSerializerFor(reported).identifier();
             String manifest = Serializers.manifestFor(wire.findSerializerFor(reported), reported);

@@ -52,10 +52,14 @@ public final class AckRecovery implements Runnable {
     private CommandLine.Model.CommandSpec spec;
 
     public static void main(String[] args) {
+        prepareJvm();
+        System.exit(run(args));
+    }
+
+    static void prepareJvm() {
         Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
         Logging.routeJavaUtilLogging();
         ClientLimits.acceptLargeAnswersOfZooKeeper();
-        System.exit(run(args));
     }
 
     /** Runs one command and returns its exit code. Never throws. */

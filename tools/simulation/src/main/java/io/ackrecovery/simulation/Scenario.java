@@ -416,7 +416,7 @@ public record Scenario(
     }
 
     /** Like {@link #run}, with a hash of all events in the result. Equal scenarios have equal hashes in every process. */
-    public SimulationResult runHashing() {
+    SimulationResult runHashing() {
         return run(true, true);
     }
 

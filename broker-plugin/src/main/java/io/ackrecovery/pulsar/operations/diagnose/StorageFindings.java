@@ -23,7 +23,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The findings of the Pulsar cluster about its {@link StorageFacts}. Their counts are lower bounds. */
 record StorageFindings(ClusterFacts seen) {

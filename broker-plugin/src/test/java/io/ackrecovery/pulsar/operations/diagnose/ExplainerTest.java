@@ -344,7 +344,8 @@ class ExplainerTest {
         String input = "persistent://t/n/input";
         open(Fact.COMMITTING, new Participant(input, "s", "", false));
         recovering(recovery("log", input, "s", RecoveryPhase.STOPPED, Problem.LOST));
-        assertThat(commands(only("transaction_ending"))).contains(AdminCommands.skip(input, "s"));
+        assertThat(commands(only("transaction_ending")))
+                .contains(AdminCommands.onSubscription("skip", input, "s") + " --yes");
         recovering(recovery("log", input, "unrelated", RecoveryPhase.STOPPED, Problem.LOST));
         assertThat(commands(only("transaction_ending")))
                 .singleElement()

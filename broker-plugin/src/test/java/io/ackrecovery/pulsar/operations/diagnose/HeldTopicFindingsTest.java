@@ -2,7 +2,6 @@ package io.ackrecovery.pulsar.operations.diagnose;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ackrecovery.admin.brokers.Gathered;
 import io.ackrecovery.admin.diagnose.Diagnosis.Finding;
 import io.ackrecovery.admin.hanging.HangingReport.NotKnown;

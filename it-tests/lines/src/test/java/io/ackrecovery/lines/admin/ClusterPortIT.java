@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Two brokers with tokens form a cluster without its TLS. Requests go to the first, and the second has the damage. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-4.0")
 class ClusterPortIT {
 
     private static final String TOOL = "pulsar-admin ack-recovery ";

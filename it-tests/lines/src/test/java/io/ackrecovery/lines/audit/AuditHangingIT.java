@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code audit} finds what hangs after a restart, before anything is loaded, and its commands end it. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
-@Tag("also-5.0")
+@Tag("version")
 @Tag("layout")
 class AuditHangingIT {
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a broker can read, {@code audit} and {@code inspect} can read; otherwise their error names their limit. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-5.0")
 class CommandClientsIT {
 
     private static final int MIB = 1 << 20;

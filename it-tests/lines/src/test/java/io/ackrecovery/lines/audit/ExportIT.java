@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code inspect --file} reads what this line's BookKeeper shell prints for the manual's command. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-5.0")
 class ExportIT {
 
     private static final String TOPIC = "persistent://public/default/exported";

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** With batched writes, a cursor forgets that the first record of a transaction was deleted, but not its last. */
 @ExtendWith(SharedCluster.class)
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-4.0")
 class BatchedCoordinatorIT {
 
     private static final int TRANSACTIONS = 20;

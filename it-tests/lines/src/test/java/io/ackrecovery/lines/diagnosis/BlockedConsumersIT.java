@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("version")
+@Tag("on-5.0")
 class BlockedConsumersIT {
 
     private static final String FAR = "persistent://public/far/";

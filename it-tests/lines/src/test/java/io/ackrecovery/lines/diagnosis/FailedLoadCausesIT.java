@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Loads fail although every bookie is sound. Each test runs the step that {@code diagnose} prints. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-5.0")
 class FailedLoadCausesIT {
 
     private static final String TOPIC = "persistent://public/default/orders";

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The commands of one diagnosis let all stopped recoveries go on, and keep the inputs meanwhile. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-4.0")
 class StoppedRecoveryStepsIT {
 
     private static final String DIAGNOSE = "pulsar-admin ack-recovery diagnose";

@@ -35,8 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Pulsar, so the other extensions also run without it.
  */
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
-@Tag("also-4.0")
-@Tag("also-5.0")
+@Tag("version")
 class ExtensionsIT {
 
     private static final String TOOL = "pulsar-admin ack-recovery ";

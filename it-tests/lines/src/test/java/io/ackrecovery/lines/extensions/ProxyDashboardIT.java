@@ -24,8 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The dashboard behind Pulsar's proxy. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
-@Tag("also-4.0")
-@Tag("also-5.0")
+@Tag("on-4.0")
 class ProxyDashboardIT {
 
     /** More than the page sends at once. */

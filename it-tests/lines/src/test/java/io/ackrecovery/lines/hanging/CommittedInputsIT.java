@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a printed commit does to the inputs of a transaction that a skip has erased, and what the tools say before. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-5.0")
 class CommittedInputsIT {
 
     private static final String APPLIES = "applies its acknowledgements";

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** An operator does only what the tools show, and every confirmed commit is delivered. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-4.0")
 class CoordinatorCautionsIT {
 
     private static final String TOOL = "pulsar-admin ack-recovery ";

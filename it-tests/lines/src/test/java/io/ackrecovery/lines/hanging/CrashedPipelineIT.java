@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * what the tools print, and follows {@code docs/applications.md}. In the end, each order has exactly one payment.
  */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-4.0")
 class CrashedPipelineIT {
 
     private static final String DIAGNOSE = "pulsar-admin ack-recovery diagnose";

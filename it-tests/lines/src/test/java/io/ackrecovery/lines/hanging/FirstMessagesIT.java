@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** After a skip in their coordinator, transactions show their first messages. The second broker has the topics. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-5.0")
 class FirstMessagesIT {
 
     private static final ObjectMapper JSON = new ObjectMapper();

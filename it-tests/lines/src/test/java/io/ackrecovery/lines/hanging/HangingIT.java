@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Two brokers find hanging transactions, and the printed commands end them. The near one has the coordinator. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
-@Tag("also-5.0")
+@Tag("version")
 class HangingIT {
 
     private static final String NEAR = "persistent://public/default/";

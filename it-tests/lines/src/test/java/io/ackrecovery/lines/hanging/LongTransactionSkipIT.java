@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Follows one transaction with a long timeout through a coordinator's skip. No tool gives an all-clear before its end. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("version")
+@Tag("on-4.0")
 class LongTransactionSkipIT {
 
     private static final String TOPIC = FAR + "orders";

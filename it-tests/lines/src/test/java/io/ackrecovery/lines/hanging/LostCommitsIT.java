@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A coordinator loses the records of transfers whose commit has reached only the debit, while clients keep running. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-5.0")
 class LostCommitsIT {
 
     private static final Duration HOUR = Duration.ofHours(1);

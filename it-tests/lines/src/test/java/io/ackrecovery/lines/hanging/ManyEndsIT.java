@@ -53,7 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** One command ends a large incident on two brokers. Each transaction has one input, and a result on each broker. */
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-5.0")
 class ManyEndsIT {
 
     private static final String TOOL = "pulsar-admin ack-recovery ";

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The tools say to stop the clients exactly if later transactions would make a broker abort the hanging one. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-5.0")
 class RunningClientsIT {
 
     private static final String TOOL = "pulsar-admin ack-recovery ";

@@ -54,7 +54,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * PrintedCommandsIT}.
  */
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-4.0")
 class UnassignedIdsIT {
 
     private static final long SEED = Long.getLong("ackrecovery.it.ending.seed", 1);

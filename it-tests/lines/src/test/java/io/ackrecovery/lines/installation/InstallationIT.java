@@ -33,8 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code ack-recovery check} on an installation of this line, and a broker whose internals have changed. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
-@Tag("also-4.0")
-@Tag("also-5.0")
+@Tag("version")
 class InstallationIT {
 
     private static final Path PROJECT = Path.of("../../..");

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The plug-in's main job, on a broker with the manual's installation and the logs of a stock broker. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-4.0")
 class InstalledRepairIT {
 
     private static final String INPUT = LostLedger.SUBSCRIPTION.topic();

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A broker restarts with invalid settings, after the snapshot topics were replaced. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-5.0")
 class InvalidSettingIT {
 
     @AutoClose

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A Pulsar cluster with losses is deleted, and another is initialized on its ZooKeeper. {@code /ack-recovery} stays. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-4.0")
 class DeletedClusterIT {
 
     private static final String TOPIC = "persistent://public/default/orders";

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Timeout;
  * added later.
  */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-5.0")
 class FailedReadsIT {
     private static final String TOPICS = "persistent://public/default/";
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The answer to Pulsar's own trim of a topic is lost. */
 @ExtendWith(SharedCluster.class)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-4.0")
 class FencedTopicIT {
 
     private static final int TRIMMED = 12;

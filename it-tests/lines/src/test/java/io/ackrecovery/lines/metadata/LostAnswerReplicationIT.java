@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The answer to a write of a topic's property is lost, which fences the topic. It has no client, and must go on replicating. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-5.0")
 class LostAnswerReplicationIT {
     private static final int BACKLOG = 25;
 

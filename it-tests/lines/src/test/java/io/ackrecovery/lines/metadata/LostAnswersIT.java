@@ -81,7 +81,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * succeeds or can be repeated. {@link LostRepairAnswersIT} has the writes after lost disks.
  */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-4.0")
 class LostAnswersIT {
 
     private static final String TOPICS = "persistent://public/default/";

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The layouts of Pulsar's Helm chart, in which BookKeeper's client does not share the broker's metadata connection. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-5.0")
 class MetadataStoresIT {
 
     private static final String TOPIC = "persistent://public/default/orders";

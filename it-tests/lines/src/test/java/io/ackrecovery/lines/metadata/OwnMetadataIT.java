@@ -50,7 +50,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The requests that the plug-in makes and a stock broker does not, while ZooKeeper is away or refuses them. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-4.0")
 class OwnMetadataIT {
     private static final String TOPICS = "persistent://public/default/";
     private static final String ROOT = "/ack-recovery";

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** An unload ends a load that retries or has stopped, even if the bundle returns to the same broker at once. No backoff ends here. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-5.0")
 class FailedLoadUnloadIT {
 
     private static final CompletableFuture<Void> ANSWERED = CompletableFuture.completedFuture(null);

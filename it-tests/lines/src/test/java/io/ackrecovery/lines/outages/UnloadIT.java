@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Unloads topics and loads them again at once. A subscribe that hangs fails with the client's timeout. */
 @ExtendWith(SharedCluster.class)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-5.0")
 class UnloadIT {
 
     private static final int ROUNDS = 10;

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Steps the wall clock of a broker's process with libfaketime. Its monotonic clock runs on. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-4.0")
 class WallClockIT {
 
     /** Longer than the guard {@code given-up-end} waits, which no setting shortens. */

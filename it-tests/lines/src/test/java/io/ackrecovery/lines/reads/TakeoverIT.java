@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("I13")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Tag("slow")
-@Tag("also-5.0")
+@Tag("on-5.0")
 class TakeoverIT {
     /** What a stock broker with eight replay threads can request from one bookie. */
     private static final int STOCK_LOAD = 800;

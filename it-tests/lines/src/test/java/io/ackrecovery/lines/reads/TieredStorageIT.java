@@ -54,7 +54,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Pulsar's jclouds offloader on an S3 server. */
 @EnabledIfSystemProperty(named = S3Server.PROGRAMS, matches = ".+")
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
-@Tag("also-4.0")
+@Tag("on-4.0")
 class TieredStorageIT {
     private static final String STORAGE = "tiered-storage/" + OffloaderContract.BUCKET;
     private static final String[] WRONG_ADVICE = {"ookie", "repair", "Password"};

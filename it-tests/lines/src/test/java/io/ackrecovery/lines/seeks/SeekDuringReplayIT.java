@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A seek that comes before the replay has ended stays done, and nothing else is taken for a seek. */
 @ExtendWith(SharedCluster.class)
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-5.0")
 class SeekDuringReplayIT {
     private static final CompletableFuture<Void> OPEN = CompletableFuture.completedFuture(null);
 

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** After a seek, the plug-in changes nothing but the log. */
 @ExtendWith(SharedCluster.class)
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-5.0")
 class SeekRepairIT {
     @AutoClose
     private static RunningBroker broker;

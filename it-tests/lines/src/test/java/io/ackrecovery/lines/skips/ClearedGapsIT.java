@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Follows "Remove the plug-in" of the runbook to its end, with a skipped gap at each place in each kind of log. */
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-4.0")
 class ClearedGapsIT {
 
     private static final int LEDGERS = 3;

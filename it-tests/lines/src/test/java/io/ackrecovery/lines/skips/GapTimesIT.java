@@ -51,7 +51,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A preview and its skip say when the lost data was sent. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("version")
+@Tag("on-4.0")
 class GapTimesIT {
 
     private static final String TOPICS = "persistent://public/default/";

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Two brokers give up data and stop. A broker that starts afterwards shows what they have done. */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-5.0")
 class HistoryIT {
 
     private static final String SKIPPED = SecuredBrokers.SECOND + "skipped";

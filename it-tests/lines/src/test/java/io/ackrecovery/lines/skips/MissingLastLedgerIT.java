@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Pulsar drops a missing last ledger when it opens a log or a topic. Nothing stops, but nothing is called complete. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-4.0")
 class MissingLastLedgerIT {
 
     /** Its snapshot has a position in the lost ledger. */

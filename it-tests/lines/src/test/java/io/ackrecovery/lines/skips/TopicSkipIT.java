@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a skip in a topic does to its consumers. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-5.0")
 class TopicSkipIT {
 
     /** Each ledger has five transactions with one message. Every third one is aborted. */

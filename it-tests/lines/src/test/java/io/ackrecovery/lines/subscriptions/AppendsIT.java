@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Appends after a replay, stats and metrics are the same with the plug-in as in a stock broker. */
 @ExtendWith(SharedCluster.class)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-4.0")
 class AppendsIT {
 
     /** The answers of one broker to the same requests. */

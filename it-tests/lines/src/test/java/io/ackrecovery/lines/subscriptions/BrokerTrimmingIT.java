@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Trims a log that has no more open transactions, while nothing is appended to it. */
 @ExtendWith(SharedCluster.class)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-5.0")
 class BrokerTrimmingIT {
 
     private static final int MESSAGES = 5 * BrokerCluster.ENTRIES_PER_LEDGER;

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @ExtendWith(SharedCluster.class)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-4.0")
 class CheckpointTrimIT {
     private static final int INDEX_LAG = 50;
     private static final int HISTORY = 260;

@@ -52,7 +52,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The metadata store fails while a subscription is being deleted. Pulsar has closed the subscription's handle by then. */
 @ExtendWith(SharedCluster.class)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-5.0")
 class FailedDeletionIT {
     private static final String TOPICS = "persistent://public/default/failed-deletion-";
 

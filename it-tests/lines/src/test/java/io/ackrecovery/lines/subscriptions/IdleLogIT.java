@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Loads a subscription that has committed all messages of its topic. */
 @ExtendWith(SharedCluster.class)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-4.0")
 class IdleLogIT {
     private static final String TOPICS = "persistent://public/default/idle-log-";
     private static final int MESSAGES = 3;

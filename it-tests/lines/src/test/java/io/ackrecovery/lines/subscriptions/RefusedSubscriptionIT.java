@@ -53,7 +53,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @ExtendWith(SharedCluster.class)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-4.0")
 class RefusedSubscriptionIT {
     private static RunningBroker broker;
     private static TransactionClient client;

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** The broker replaces a subscription while its topic stays loaded. */
 @ExtendWith(SharedCluster.class)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-5.0")
 class ReplacedSubscriptionIT {
     private static final String TOPICS = "persistent://public/default/replaced-";
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** A commit or abort waits in a subscription that loads its log, and the load fails. The request must not be reported as done. */
 @ExtendWith(SharedCluster.class)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-4.0")
 class WaitingRequestsIT {
 
     private static final int ALWAYS = Integer.MAX_VALUE;

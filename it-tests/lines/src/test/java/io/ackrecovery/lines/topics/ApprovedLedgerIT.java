@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
  * striped, so a failed read does not show how many of its entries are unavailable.
  */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-5.0")
 class ApprovedLedgerIT {
 
     private static final List<Integer> COMMITTED =

@@ -50,7 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * and writes to the topic as a handler does.
  */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-@Tag("version")
+@Tag("on-4.0")
 class KafkaHandlerIT {
 
     /** With the epoch 0, the id of all transactions of one Kafka producer. */

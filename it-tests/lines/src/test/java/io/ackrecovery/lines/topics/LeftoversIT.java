@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** One commit has a low-water mark that passes all other open transactions of a topic or subscription. */
-@Tag("version")
+@Tag("on-4.0")
 class LeftoversIT {
     private static final int MANY = 600;
 

@@ -30,6 +30,16 @@ public final class JavaProcess implements AutoCloseable {
 
     private static final String JAVA = ProcessHandle.current().info().command().orElse("java");
 
+    /** The jars of the command line, in the modules whose own class path is that of a broker. */
+    private static final String CLI_LIB = System.getProperty("ackrecovery.cli.lib");
+
+    private static final Residents RESIDENTS = new Residents(home -> {
+        ProcessBuilder builder = new ProcessBuilder(
+                command(List.of(), JAVA, home, List.of(ResidentTool.class.getName(), ResidentTool.CLI)));
+        builder.environment().put("CLASSPATH", CLI_LIB + "/*");
+        return builder;
+    });
+
     private final Path temporary;
     private final Path out;
     private final Path err;
@@ -45,12 +55,20 @@ public final class JavaProcess implements AutoCloseable {
         return ackRecovery(folder, arguments.toArray(String[]::new));
     }
 
-    /** Runs {@code ack-recovery}, with the jars in the folder {@code ackrecovery.cli.lib} if this system property is set. */
+    /** Runs {@code ack-recovery}. With {@link #CLI_LIB}, a command that only reads logs runs in a {@link ResidentTool}. */
     public static JavaProcess ackRecovery(Path folder, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of("io.ackrecovery.cli.AckRecovery"));
-        command.addAll(List.of(arguments));
-        String lib = System.getProperty("ackrecovery.cli.lib");
-        return new JavaProcess(folder, List.of(), lib == null ? classPath() : lib + "/*", command);
+        List<String> given = List.of(arguments);
+        if (CLI_LIB != null
+                && arguments[0].matches("audit|inspect")
+                && !given.toString().contains("/dev/stdin")) {
+            return new JavaProcess(folder, concat(List.of("bash", "-c", Residents.CALL, "ack-recovery"), given), true);
+        }
+        String classPath = CLI_LIB == null ? classPath() : CLI_LIB + "/*";
+        return new JavaProcess(folder, List.of(), classPath, concat(List.of(ResidentTool.CLI), given));
+    }
+
+    private static List<String> concat(List<String> first, List<String> second) {
+        return Stream.concat(first.stream(), second.stream()).toList();
     }
 
     /** Runs an audit that prints JSON. On a busy machine, the metadata store can need longer than the default timeout. */
@@ -155,26 +173,33 @@ public final class JavaProcess implements AutoCloseable {
         this(folder, prefix, JAVA, classPath, main);
     }
 
-    /** @param folder the process's working directory, also for temporary files and output */
     private JavaProcess(Path folder, List<String> prefix, String java, String classPath, List<String> main)
             throws IOException {
+        this(folder, command(prefix, java, folder.resolve("tmp"), concat(List.of("-cp", classPath), main)), false);
+    }
+
+    /** @param folder the process's working directory, also for temporary files and output */
+    private JavaProcess(Path folder, List<String> command, boolean callsResident) throws IOException {
         temporary = Files.createDirectories(folder.resolve("tmp"));
         out = folder.resolve("out");
         err = folder.resolve("err");
         outRead = out.toFile().length();
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .directory(folder.toFile())
+                .redirectOutput(Redirect.appendTo(out.toFile()))
+                .redirectError(Redirect.appendTo(err.toFile()));
+        process = callsResident ? RESIDENTS.serve(builder) : builder.start();
+    }
+
+    private static List<String> command(List<String> prefix, String java, Path temporary, List<String> main) {
         List<String> command = new ArrayList<>(prefix);
         command.add(java);
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(option ->
                         option.startsWith("-X") || option.startsWith("--add-opens") || option.startsWith("-D"))
                 .forEach(command::add);
-        command.addAll(List.of("-Djava.io.tmpdir=" + temporary, "-cp", classPath));
-        command.addAll(main);
-        process = new ProcessBuilder(command)
-                .directory(folder.toFile())
-                .redirectOutput(Redirect.appendTo(out.toFile()))
-                .redirectError(Redirect.appendTo(err.toFile()))
-                .start();
+        command.add("-Djava.io.tmpdir=" + temporary);
+        return concat(command, main);
     }
 
     /** The class path without test classes, their logging configuration, and jars whose names have one of the prefixes. */

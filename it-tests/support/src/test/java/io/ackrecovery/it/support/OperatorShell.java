@@ -1,10 +1,7 @@
 package io.ackrecovery.it.support;
 
-import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.Deque;
-import java.net.URI;
-import java.io.File;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,7 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * A shell in an ASCII locale, in which {@code pulsar-admin} has our commands and addresses one broker. Blocking. The tool runs
- * in a {@link ResidentAdmin}, unless a command sets {@code COLUMNS}.
+ * in a {@link ResidentTool}, unless a command sets {@code COLUMNS} or {@code LC_ALL}.
  */
 public final class OperatorShell {
 
@@ -35,9 +32,8 @@ public final class OperatorShell {
     /** Tests look for sentences, wherever a terminal would break them. */
     private static final String COLUMNS = "10000";
 
-    private record Resident(Process process, String port) {}
-
-    private static final Deque<Resident> IDLE = new ConcurrentLinkedDeque<>();
+    private static final Residents RESIDENTS =
+            new Residents(home -> shell(home, JAVA + " " + ResidentTool.class.getName() + " " + ResidentTool.ADMIN));
 
     private final Path folder;
 
@@ -55,18 +51,11 @@ public final class OperatorShell {
                 folder.resolve("client.conf"),
                 Stream.concat(clientConf.stream(), Stream.of("customCommandFactories=ack-recovery"))
                         .toList());
-        Path script = Files.writeString(folder.resolve("pulsar-admin"), """
+        Path script = Files.writeString(
+                folder.resolve("pulsar-admin"), """
                 #!/usr/bin/env bash
-                [ "$COLUMNS" = %s ] || %s org.apache.pulsar.admin.cli.PulsarAdminTool client.conf "$@"
-                exec 3<>"/dev/tcp/127.0.0.1/$RESIDENT_PORT"
-                printf '%%s\\0' "$PWD" $# "$@" >&3
-                while IFS= read -r -d '' field <&3; do
-                  [ "${field:0:1}" != x ] || exit "${field:1}"
-                  printf %%s "${field:1}" >&"${field:0:1}"
-                done
-                echo "The JVM of pulsar-admin has ended" >&2
-                exit 137
-                """.formatted(COLUMNS, JAVA));
+                [ "$COLUMNS $LC_ALL" = "%s C" ] || %s %s client.conf "$@"
+                %s""".formatted(COLUMNS, JAVA, ResidentTool.ADMIN, Residents.CALL));
         assertThat(script.toFile().setExecutable(true)).isTrue();
     }
 
@@ -98,16 +87,10 @@ public final class OperatorShell {
 
     public Result run(String command) throws IOException, InterruptedException {
         Path out = folder.resolve("pasted");
-        Resident resident = takeResident();
-        ProcessBuilder shell = shell(folder, command).redirectErrorStream(true).redirectOutput(out.toFile());
-        shell.environment().put("RESIDENT_PORT", resident.port());
-        Process process = shell.start();
+        Process process =
+                RESIDENTS.serve(shell(folder, command).redirectErrorStream(true).redirectOutput(out.toFile()));
         try {
-            boolean ended = process.waitFor(3, TimeUnit.MINUTES);
-            if (ended) {
-                IDLE.push(resident);
-            }
-            boolean succeeded = ended && process.exitValue() == 0;
+            boolean succeeded = process.waitFor(3, TimeUnit.MINUTES) && process.exitValue() == 0;
             String output = Files.readString(out);
             System.out.println("$ " + command + "\n" + output);
             return new Result(succeeded, output);
@@ -117,28 +100,12 @@ public final class OperatorShell {
         }
     }
 
-    private static Resident takeResident() throws IOException {
-        Resident idle = IDLE.poll();
-        if (idle != null && idle.process().isAlive()) {
-            return idle;
-        }
-        // It unpacks the extension there.
-        Path home = Files.createTempDirectory(BUILT, "resident");
-        ProcessBuilder builder = shell(home, JAVA + " " + ResidentAdmin.class.getName())
-                .redirectError(home.resolve("err").toFile());
-        String ours = ResidentAdmin.class.getProtectionDomain().getCodeSource().getLocation().toString();
-        builder.environment().merge("CLASSPATH", File.pathSeparator + Path.of(URI.create(ours)), String::concat);
-        Process process = builder.start();
-        String port = process.inputReader().readLine();
-        assertThat(port).as("see %s", home.resolve("err")).matches("\\d+");
-        return new Resident(process, port);
-    }
-
-    private static ProcessBuilder shell(Path folder, String command) throws IOException {
+    private static ProcessBuilder shell(Path folder, String command) {
         ProcessBuilder shell = new ProcessBuilder("sh", "-c", command).directory(folder.toFile());
         shell.environment().put("PATH", folder + ":" + System.getenv("PATH"));
         shell.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        shell.environment().put("CLASSPATH", Files.readString(BUILT.resolve("classpath")));
+        shell.environment()
+                .put("CLASSPATH", contentOf(BUILT.resolve("classpath").toFile()));
         shell.environment().put("LC_ALL", "C");
         shell.environment().put("COLUMNS", COLUMNS);
         return shell;

@@ -1,6 +1,5 @@
 package io.ackrecovery.admin.recoveries;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 
 /**

@@ -45,11 +45,6 @@ public final class AdminCommands {
         return " " + name + separator + Shell.word(value);
     }
 
-    /** Skips the lost data at which the recovery of a subscription stops. */
-    public static String skip(String topic, String subscription) {
-        return onSubscription("skip", topic, subscription) + " --yes";
-    }
-
     /** Java decodes its arguments by the locale. */
     private static String program(String names) {
         return Shell.isPrintable(names) ? "pulsar-admin" : "LC_ALL=C.UTF-8 pulsar-admin";

@@ -28,7 +28,7 @@ class AdminCommandsTest {
     @ParameterizedTest
     @ValueSource(strings = {"müller-日本", "ü1 100% 'a' \"b\" \\n $HOME!", "a\nb\u001b[31m", "end\n", "-ü", "@file"})
     void aCommandIsPrintableAndPassesTheExactName(String name) throws Exception {
-        String command = AdminCommands.skip("persistent://t/n/o", name);
+        String command = AdminCommands.onSubscription("skip", "persistent://t/n/o", name) + " --yes";
 
         Process shell =
                 new ProcessBuilder(name.endsWith("\n") ? "bash" : "sh", "-c", "printf '%s|' " + command).start();

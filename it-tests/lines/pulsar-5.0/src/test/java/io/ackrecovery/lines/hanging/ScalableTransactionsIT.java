@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  * has its own Pulsar cluster, because it depends on the counters of both kinds of coordinator.
  */
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
-@Tag("also-5.0")
+@Tag("on-5.0")
 class ScalableTransactionsIT {
 
     private static final String TOPIC = "persistent://public/default/orders";

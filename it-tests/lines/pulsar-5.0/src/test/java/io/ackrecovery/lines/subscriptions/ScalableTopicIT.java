@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The segments of a scalable topic have no pending-ack log: the plug-in leaves them to the broker. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-@Tag("also-5.0")
+@Tag("on-5.0")
 class ScalableTopicIT {
 
     private static final String TOPIC = "topic://public/default/scalable";

@@ -50,11 +50,6 @@ public class SupervisedTransactionBuffer extends TopicTransactionBuffer {
         this.topic = topic;
     }
 
-    /** Whether this version of Pulsar has the private members that this class needs. */
-    public static boolean isSupported() {
-        return Compatibility.ofBroker().supports(Feature.BUFFER_RECOVERY);
-    }
-
     /**
      * Sets the transactions that have not ended, before the buffer becomes ready.
      *

@@ -11,37 +11,47 @@ import java.lang.reflect.Method;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A process that runs one command of {@code pulsar-admin} after the other, for {@link OperatorShell}. Only Pulsar's tools
- * are on its class path. It prints its port, and ends with its standard input, or if a caller leaves during a command.
+ * A process that runs one command of {@code pulsar-admin} or {@code ack-recovery} after the other, for {@link Residents}. Only
+ * that tool is on its class path. It prints its port, and ends with its standard input, or if a caller leaves during a command.
  *
  * <p>Each field ends with a zero byte. A request has the caller's folder, the number of arguments, and these. A field of the
  * answer begins with 1 for standard output, 2 for standard error, or x for the exit code.
  */
-final class ResidentAdmin {
+final class ResidentTool {
 
-    private ResidentAdmin() {}
+    static final String ADMIN = "org.apache.pulsar.admin.cli.PulsarAdminTool";
+    static final String CLI = "io.ackrecovery.cli.AckRecovery";
 
-    public static void main(String[] none) throws Exception {
+    /** That of a new JVM's arguments and output. */
+    private static final Charset LOCALE = Charset.forName(System.getProperty("native.encoding"));
+
+    private ResidentTool() {}
+
+    /** Takes {@link #ADMIN} or {@link #CLI}. */
+    public static void main(String[] tool) throws Exception {
         haltAtTheEndOf(System.in, new CompletableFuture<>());
         try (ServerSocket server = new ServerSocket(0, 0, InetAddress.getByName("127.0.0.1"))) {
             System.out.println(server.getLocalPort());
             while (true) {
                 try (Socket caller = server.accept()) {
                     caller.setTcpNoDelay(true);
-                    answer(new BufferedInputStream(caller.getInputStream()), caller.getOutputStream());
+                    answer(
+                            Class.forName(tool[0]),
+                            new BufferedInputStream(caller.getInputStream()),
+                            caller.getOutputStream());
                 }
             }
         }
     }
 
-    private static void answer(InputStream request, OutputStream answer) throws Exception {
+    private static void answer(Class<?> tool, InputStream request, OutputStream answer) throws Exception {
         Path folder = Path.of(field(request));
         String[] arguments = new String[Integer.parseInt(field(request))];
         for (int i = 0; i < arguments.length; i++) {
@@ -51,21 +61,28 @@ final class ResidentAdmin {
         haltAtTheEndOf(request, done);
         System.setOut(fields('1', answer));
         System.setErr(fields('2', answer));
-        int exitCode = run(folder, arguments) ? 0 : 1;
+        int exitCode = tool.getName().equals(ADMIN) ? runAdmin(tool, folder, arguments) : runCli(tool, arguments);
         System.out.flush();
         System.err.flush();
         done.complete(null);
         fields('x', answer).append(Integer.toString(exitCode)).flush();
     }
 
-    /** What the tool's main method does before it ends the JVM. */
-    private static boolean run(Path folder, String[] arguments) throws Exception {
+    /** These two do what the tool's main method does before it ends the JVM. */
+    private static int runCli(Class<?> type, String[] arguments) throws ReflectiveOperationException {
+        Method prepare = type.getDeclaredMethod("prepareJvm");
+        prepare.setAccessible(true);
+        prepare.invoke(null);
+        return (Integer) type.getMethod("run", String[].class).invoke(null, (Object) arguments);
+    }
+
+    private static int runAdmin(Class<?> type, Path folder, String[] arguments) throws Exception {
         Properties conf = new Properties();
         try (InputStream file = Files.newInputStream(folder.resolve("client.conf"))) {
             conf.load(file);
         }
-        conf.setProperty("cliExtensionsDirectory", folder.resolve("cliextensions").toString());
-        Class<?> type = Class.forName("org.apache.pulsar.admin.cli.PulsarAdminTool");
+        conf.setProperty(
+                "cliExtensionsDirectory", folder.resolve("cliextensions").toString());
         Object tool = type.getConstructor(Properties.class).newInstance(conf);
         Method run = type.getDeclaredMethod("run", String[].class);
         run.setAccessible(true);
@@ -74,10 +91,9 @@ final class ResidentAdmin {
         if (Interception.field(supplier.getClass(), "admin", supplier) instanceof AutoCloseable admin) {
             admin.close();
         }
-        return succeeded;
+        return succeeded ? 0 : 1;
     }
 
-    /** Like a JVM in an ASCII locale, this replaces other bytes. */
     private static String field(InputStream request) throws IOException {
         ByteArrayOutputStream field = new ByteArrayOutputStream();
         for (int next = request.read(); next != 0; next = request.read()) {
@@ -86,7 +102,7 @@ final class ResidentAdmin {
             }
             field.write(next);
         }
-        return field.toString(StandardCharsets.US_ASCII);
+        return field.toString(LOCALE);
     }
 
     private static PrintStream fields(char kind, OutputStream answer) {
@@ -94,12 +110,12 @@ final class ResidentAdmin {
             @Override
             public synchronized void flush() throws IOException {
                 if (size() > 0) {
-                    answer.write((kind + toString(StandardCharsets.US_ASCII) + '\0').getBytes(StandardCharsets.US_ASCII));
+                    answer.write((kind + toString(LOCALE) + '\0').getBytes(LOCALE));
                     reset();
                 }
             }
         };
-        return new PrintStream(untilFlushed, true, StandardCharsets.US_ASCII);
+        return new PrintStream(untilFlushed, true, LOCALE);
     }
 
     private static void haltAtTheEndOf(InputStream input, CompletableFuture<Void> unless) {
