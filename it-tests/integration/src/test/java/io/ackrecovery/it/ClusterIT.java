@@ -31,7 +31,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three processes recover logs from the same bookies. For a larger run use {@code -Dcluster.stores=3000 -Dcluster.outage=60}, and {@code -Dcluster.freeze=true} for one more test.
+ * Three processes recover logs from the same bookies. For a larger run use {@code -Dcluster.stores=3000 -Dcluster.outage=60}.
  */
 @Tag("long")
 class ClusterIT {
@@ -150,7 +150,7 @@ class ClusterIT {
      * machine, the attempts that were suspended are counted next to those that have replaced them.
      */
     @Test
-    @EnabledIfSystemProperty(named = "cluster.freeze", matches = "true")
+    @Tag("weekly")
     void recoveryContinuesWhenTheGovernorFreezes() throws Exception {
         long began = System.nanoTime();
         recoverAll();

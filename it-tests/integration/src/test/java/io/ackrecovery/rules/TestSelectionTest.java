@@ -45,6 +45,23 @@ class TestSelectionTest {
                         "DamagedUpgradeIT", "MixedClusterIT", "MixedDashboardIT", "OxiaIT", "TieredStorageIT");
     }
 
+    /** The weekly stages run each class on each line, and as root. No script sets any other property for a method. */
+    @Test
+    void aMethodIsSwitchedOffOnlyOnSomeLinesOrForSomeUsers() {
+        List<String> versions = List.of(
+                matches("(?m)^controlled=\\((.+)\\)", ".ci/stages.sh").get(0).split(" "));
+
+        assertThat(CLASSES)
+                .flatMap(file -> matches("(?m)^ +(@(?:Disabled|EnabledIf).*)", file))
+                .filteredOn(annotation -> !annotation.contains("\"user.name\""))
+                .isNotEmpty()
+                .allSatisfy(annotation -> {
+                    assertThat(annotation).startsWith("@EnabledIfSystemProperty(named = \"ackrecovery.pulsar\"");
+                    String pattern = annotation.split("\"", -1)[3].replace("\\\\", "\\");
+                    assertThat(versions).anyMatch(version -> version.matches(pattern));
+                });
+    }
+
     /** JUnit ignores a wrong tag as long as another one in the expression matches. */
     @Test
     void theScriptsSelectOnlyTagsAndClassesThatExist() {

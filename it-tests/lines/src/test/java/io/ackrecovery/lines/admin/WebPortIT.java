@@ -1,5 +1,7 @@
 package io.ackrecovery.lines.admin;
 
+import io.ackrecovery.it.support.SharedBroker.Own;
+import io.ackrecovery.it.support.SharedBroker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.it.support.BrokerCluster;
@@ -21,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Each line has another version of Jetty or of the servlet API. */
-@ExtendWith(SharedCluster.class)
+@ExtendWith(SharedBroker.class)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 @Tag("short")
 class WebPortIT {
@@ -29,8 +31,7 @@ class WebPortIT {
     private final HttpClient http = HttpClient.newHttpClient();
 
     @Test
-    void theWebPortServesTheDashboardTheApiAndEvents(BrokerCluster cluster) throws Exception {
-        try (RunningBroker broker = cluster.run(BrokerCluster.OURS, BrokerCluster::serveApi)) {
+    void theWebPortServesTheDashboardTheApiAndEvents(RunningBroker broker) throws Exception {
             assertThat(send(request(broker, "/"))).startsWith("200 ").contains("<title>Ack Recovery</title>");
             assertThat(send(request(broker, "/api/v1/recoveries"))).startsWith("200 {\"recoveries\":[");
             assertThat(send(request(broker, "/api/v1/recoveries/a%2Fb")))
@@ -48,7 +49,6 @@ class WebPortIT {
                     StandardCharsets.UTF_8))) {
                 assertThat(events.readLine()).isEqualTo("event: hello");
             }
-        }
     }
 
     private static HttpRequest.Builder request(RunningBroker broker, String path) {

@@ -1,5 +1,7 @@
 package io.ackrecovery.lines.coordinators;
 
+import io.ackrecovery.it.support.SharedBroker.Own;
+import io.ackrecovery.it.support.SharedBroker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
@@ -30,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Commits a transaction while no broker serves its topic. */
-@ExtendWith(SharedCluster.class)
+@ExtendWith({SharedBroker.class, SharedCluster.class})
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 @Tag("version")
 class UnavailableTopicIT {
@@ -39,10 +41,8 @@ class UnavailableTopicIT {
     private static final int REQUESTS = 40;
 
     @Test
-    void aCommitWaitsForALongUnload(BrokerCluster cluster) throws Exception {
-        String topic = "persistent://public/default/unloading";
-        try (RunningBroker broker = cluster.run(BrokerCluster.OURS);
-                Consumer<Integer> consumer = broker.client().subscribe(topic)) {
+    void aCommitWaitsForALongUnload(RunningBroker broker, @Own String topic) throws Exception {
+        try (Consumer<Integer> consumer = broker.client().subscribe(topic)) {
             Transaction transaction = broker.client().begin();
             broker.client().produce(topic, transaction, 0, 3);
             broker.setBundleActive(topic, false);
@@ -147,9 +147,7 @@ class UnavailableTopicIT {
     }
 
     @Test
-    void aCommitDoesNotWaitForADeletedTopic(BrokerCluster cluster) throws Exception {
-        String topic = "persistent://public/default/deleted-before-commit";
-        try (RunningBroker broker = cluster.run(BrokerCluster.OURS)) {
+    void aCommitDoesNotWaitForADeletedTopic(RunningBroker broker, @Own String topic) throws Exception {
             Transaction transaction = broker.client().begin();
             broker.client().produce(topic, transaction, 0, 1);
             broker.broker().getAdminClient().topics().delete(topic, true);
@@ -158,6 +156,5 @@ class UnavailableTopicIT {
 
             assertThat(transaction.commit()).succeedsWithin(Duration.ofSeconds(15));
             broker.setBundleActive(topic, true);
-        }
     }
 }

@@ -190,7 +190,7 @@ class InstallationIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "ackrecovery.pulsar", matches = "4\\.2\\..*")
+    @EnabledIfSystemProperty(named = "ackrecovery.pulsar", matches = "4\\..*")
     void aBrokerRunsWithoutAnOptionalMemberButNotWithoutARequiredOne() throws Exception {
         try (BrokerCluster cluster = new BrokerCluster()) {
             cluster.run(BrokerCluster.STOCK).close();

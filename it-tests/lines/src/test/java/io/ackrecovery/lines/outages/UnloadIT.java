@@ -1,5 +1,7 @@
 package io.ackrecovery.lines.outages;
 
+import io.ackrecovery.it.support.SharedBroker.Own;
+import io.ackrecovery.it.support.SharedBroker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -28,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Unloads topics and loads them again at once. A subscribe that hangs fails with the client's timeout. */
-@ExtendWith(SharedCluster.class)
+@ExtendWith({SharedBroker.class, SharedCluster.class})
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Tag("on-5.0")
 class UnloadIT {
@@ -75,10 +77,8 @@ class UnloadIT {
 
     /** Otherwise a client that subscribes while the topic is unloaded waits for its timeout. */
     @Test
-    void theHandleOfATopicThatIsUnloadedAtOnceIsAnswered(BrokerCluster cluster) throws Exception {
-        String topic = "persistent://public/default/at-once";
-        try (LogLines lines = new LogLines();
-                RunningBroker ours = cluster.run(BrokerCluster.OURS)) {
+    void theHandleOfATopicThatIsUnloadedAtOnceIsAnswered(RunningBroker ours, @Own String topic) throws Exception {
+        try (LogLines lines = new LogLines()) {
             try (Consumer<Integer> consumer = ours.client().subscribe(topic)) {
                 ours.client().produce(topic, ACKED);
                 TransactionClient.ack(consumer, ours.client().begin(), ACKED);
@@ -106,9 +106,7 @@ class UnloadIT {
 
     /** The first ledger of the log stays open in BookKeeper, and has one entry more than the managed ledger knows. */
     @Test
-    void anUncountedEntryDoesNotChangeTheReplay(BrokerCluster cluster) throws Exception {
-        String topic = "persistent://public/default/uncounted-ack";
-        try (RunningBroker ours = cluster.run(BrokerCluster.OURS)) {
+    void anUncountedEntryDoesNotChangeTheReplay(RunningBroker ours, @Own String topic) throws Exception {
             Transaction open = ours.client().begin();
             try (Consumer<Integer> consumer = ours.client().subscribe(topic)) {
                 ours.client().produce(topic, ACKED + 1);
@@ -123,7 +121,6 @@ class UnloadIT {
             try (Consumer<Integer> consumer = ours.client().subscribe(topic)) {
                 assertThat(ours.client().deliveredBeforeNext(consumer)).containsExactly(ACKED);
             }
-        }
     }
 
     private static void assertNoLedgerIsOpenedForThreeSeconds(RunningBroker ours) {

@@ -138,10 +138,10 @@ class TieredStorageIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "ackrecovery.it.tiered.replays", matches = "\\d+")
+    @Tag("weekly")
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void manyReplaysAreNoOutage() throws Exception {
-        int replays = Integer.getInteger("ackrecovery.it.tiered.replays");
+        int replays = Integer.getInteger("ackrecovery.it.tiered.replays", 4);
         OffloadedCrowd stock = new OffloadedCrowd(topics, gateway, "public/stock", replays);
         OffloadedCrowd ours = new OffloadedCrowd(topics, gateway, "public/ours", replays);
         gateway.delay(Duration.ofMillis(50));
@@ -371,9 +371,9 @@ class TieredStorageIT {
         return "persistent://" + namespace;
     }
 
-    /** Waits for the timeouts, so it runs only with the measurements. */
+    /** Waits for the timeouts. */
     @Test
-    @EnabledIfSystemProperty(named = "ackrecovery.it.tiered.replays", matches = "\\d+")
+    @Tag("weekly")
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void aLongHangIsReportedAndHonoursAStoredSkip() throws Exception {
         String skipped = topic + "-skipped";

@@ -1,5 +1,7 @@
 package io.ackrecovery.lines.subscriptions;
 
+import io.ackrecovery.it.support.SharedBroker.Own;
+import io.ackrecovery.it.support.SharedBroker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -40,7 +42,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Commits cumulative acknowledgements that do not move the mark-delete position of the subscription. */
-@ExtendWith(SharedCluster.class)
+@ExtendWith({SharedBroker.class, SharedCluster.class})
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 @Tag("version")
 class CumulativeCommitIT {
@@ -48,10 +50,8 @@ class CumulativeCommitIT {
     private static final String REFUSED = "already mark-deleted position";
 
     @Test
-    void messagesThatAnOperatorHasSkipped(BrokerCluster cluster) throws Exception {
-        String topic = "persistent://public/default/skipped";
-        try (RunningBroker ours = cluster.run(BrokerCluster.OURS);
-                Consumer<Integer> consumer = ours.client().subscribe(topic, SubscriptionType.Failover)) {
+    void messagesThatAnOperatorHasSkipped(RunningBroker ours, @Own String topic) throws Exception {
+        try (Consumer<Integer> consumer = ours.client().subscribe(topic, SubscriptionType.Failover)) {
             commitAfterSkip(ours, consumer);
 
             ours.client().produce(topic, 2);
@@ -77,12 +77,10 @@ class CumulativeCommitIT {
 
     /** The coordinator repeats the commit after three seconds, but a slow bookie needs longer to store the mark-delete position. */
     @Test
-    void aRepeatedCommitDoesNotEndTheNextTransaction(BrokerCluster cluster) throws Exception {
-        String topic = "persistent://public/default/repeated";
+    void aRepeatedCommitDoesNotEndTheNextTransaction(RunningBroker ours, @Own String topic) throws Exception {
         TxnID first = new TxnID(0, 1_000_000);
         TxnID next = new TxnID(0, 1_000_001);
-        try (RunningBroker ours = cluster.run(BrokerCluster.OURS);
-                Consumer<Integer> consumer = ours.client().subscribe(topic, SubscriptionType.Failover)) {
+        try (Consumer<Integer> consumer = ours.client().subscribe(topic, SubscriptionType.Failover)) {
             ours.client().produce(topic, 10);
             List<Message<Integer>> messages = TransactionClient.receive(consumer, 10);
             PersistentSubscription subscription = ours.subscription(topic);

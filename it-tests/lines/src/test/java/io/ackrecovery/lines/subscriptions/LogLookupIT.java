@@ -1,5 +1,7 @@
 package io.ackrecovery.lines.subscriptions;
 
+import io.ackrecovery.it.support.SharedBroker.Own;
+import io.ackrecovery.it.support.SharedBroker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.it.support.BrokerCluster;
@@ -24,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Before a subscription loads its log, it looks up whether there is one, and whether it is idle. These tests delay that and let it fail. */
-@ExtendWith(SharedCluster.class)
+@ExtendWith({SharedBroker.class, SharedCluster.class})
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 class LogLookupIT {
 
@@ -33,9 +35,7 @@ class LogLookupIT {
     private final CompletableFuture<Boolean> firstAnswer = new CompletableFuture<>();
 
     @Test
-    void aFailedLookupIsRepeated(BrokerCluster cluster) throws Exception {
-        String topic = "persistent://public/default/lookup-failed";
-        try (RunningBroker broker = cluster.run(BrokerCluster.OURS)) {
+    void aFailedLookupIsRepeated(RunningBroker broker, @Own String topic) throws Exception {
             Transaction open = acknowledgeAndUnload(broker, topic);
             AtomicInteger lookups = holdFirst(broker, topic, "asyncExists");
             load(broker, topic);
@@ -44,13 +44,10 @@ class LogLookupIT {
 
             assertLoaded(broker, topic);
             TransactionClient.commit(open);
-        }
     }
 
     @Test
-    void aLateFailureDoesNotResetALoadThatACommitHasStarted(BrokerCluster cluster) throws Exception {
-        String topic = "persistent://public/default/lookup-overtaken";
-        try (RunningBroker broker = cluster.run(BrokerCluster.OURS)) {
+    void aLateFailureDoesNotResetALoadThatACommitHasStarted(RunningBroker broker, @Own String topic) throws Exception {
             Transaction open = acknowledgeAndUnload(broker, topic);
             AtomicInteger lookups = holdFirst(broker, topic, "asyncExists");
             PendingAckHandleImpl handle = load(broker, topic);
@@ -66,7 +63,6 @@ class LogLookupIT {
                         .isTrue();
             }
             assertLoaded(broker, topic);
-        }
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.ackrecovery.lines.subscriptions;
 
+import io.ackrecovery.it.support.SharedBroker.Own;
+import io.ackrecovery.it.support.SharedBroker;
 import static io.ackrecovery.it.support.TransactionClient.SUBSCRIPTION;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,32 +23,26 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The broker replaces a subscription while its topic stays loaded. */
-@ExtendWith(SharedCluster.class)
+@ExtendWith(SharedBroker.class)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 @Tag("on-5.0")
 class ReplacedSubscriptionIT {
-    private static final String TOPICS = "persistent://public/default/replaced-";
+    private final RunningBroker broker;
+    private final String topic;
 
-    private static RunningBroker broker;
-
-    @BeforeAll
-    static void start(@ForStock BrokerCluster cluster) throws Exception {
-        broker = cluster.run(BrokerCluster.OURS);
-    }
-
-    @AfterAll
-    static void stop() throws Exception {
-        broker.close();
+    ReplacedSubscriptionIT(RunningBroker broker, @Own String topic) {
+        this.broker = broker;
+        this.topic = topic;
     }
 
     @Test
     void anUnloadedSubscriptionKeepsItsTransactionsAsInAStockBroker() throws Exception {
-        List<Integer> expected = broker.withStockStores(() -> deliveredAfterUnload(TOPICS + "stock"));
+        List<Integer> expected = broker.withStockStores(() -> deliveredAfterUnload(topic + "-stock"));
 
-        assertThat(deliveredAfterUnload(TOPICS + "ours")).containsExactly(1).isEqualTo(expected);
+        assertThat(deliveredAfterUnload(topic + "-ours")).containsExactly(1).isEqualTo(expected);
     }
 
-    private static List<Integer> deliveredAfterUnload(String topic) throws Exception {
+    private List<Integer> deliveredAfterUnload(String topic) throws Exception {
         Transaction open = acknowledgeFirstOfTwo(topic);
         unloadSubscription(topic);
         List<Integer> delivered = delivered(topic);
@@ -56,7 +52,6 @@ class ReplacedSubscriptionIT {
 
     @Test
     void aSubscriptionWithoutALogCanBeUnloaded() throws Exception {
-        String topic = TOPICS + "without-log";
         broker.client().subscribe(topic).close();
 
         unloadSubscription(topic);
@@ -67,7 +62,6 @@ class ReplacedSubscriptionIT {
 
     @Test
     void aSubscriptionCanBeUnloadedWhileItsLogIsLoaded() throws Exception {
-        String topic = TOPICS + "loading";
         Transaction open = acknowledgeFirstOfTwo(topic);
         long ledger = broker.ledgersOfLog(topic).get(0);
         broker.tap().failReads(ledger, Integer.MAX_VALUE);
@@ -85,7 +79,6 @@ class ReplacedSubscriptionIT {
 
     @Test
     void aDeletedSubscriptionCanBeCreatedAgain() throws Exception {
-        String topic = TOPICS + "deleted";
         Transaction open = acknowledgeFirstOfTwo(topic);
 
         broker.broker().getAdminClient().topics().deleteSubscription(topic, SUBSCRIPTION, true);
@@ -94,7 +87,7 @@ class ReplacedSubscriptionIT {
         TransactionClient.abort(open);
     }
 
-    private static Transaction acknowledgeFirstOfTwo(String topic) throws Exception {
+    private Transaction acknowledgeFirstOfTwo(String topic) throws Exception {
         Transaction transaction = broker.client().begin();
         try (Consumer<Integer> consumer = broker.client().subscribe(topic)) {
             broker.client().produce(topic, 2);
@@ -103,11 +96,11 @@ class ReplacedSubscriptionIT {
         return transaction;
     }
 
-    private static void unloadSubscription(String topic) throws Exception {
+    private void unloadSubscription(String topic) throws Exception {
         broker.loaded(topic).unloadSubscription(SUBSCRIPTION).get(15, TimeUnit.SECONDS);
     }
 
-    private static List<Integer> delivered(String topic) throws Exception {
+    private List<Integer> delivered(String topic) throws Exception {
         try (Consumer<Integer> consumer = broker.client().subscribe(topic)) {
             return broker.client().deliveredBeforeNext(consumer);
         }

@@ -1,5 +1,7 @@
 package io.ackrecovery.lines.subscriptions;
 
+import io.ackrecovery.it.support.SharedBroker.Own;
+import io.ackrecovery.it.support.SharedBroker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.it.support.BrokerCluster;
@@ -26,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A commit or abort waits in a subscription that loads its log, and the load fails. The request must not be reported as done. */
-@ExtendWith(SharedCluster.class)
+@ExtendWith(SharedBroker.class)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 @Tag("on-4.0")
 class WaitingRequestsIT {
@@ -34,9 +36,7 @@ class WaitingRequestsIT {
     private static final int ALWAYS = Integer.MAX_VALUE;
 
     @Test
-    void anAbortSurvivesAnUnloadWhileTheLogCannotBeOpened(BrokerCluster cluster) throws Exception {
-        String topic = "persistent://public/default/abort-before-open";
-        try (RunningBroker broker = cluster.run(BrokerCluster.OURS)) {
+    void anAbortSurvivesAnUnloadWhileTheLogCannotBeOpened(RunningBroker broker, @Own String topic) throws Exception {
             Transaction transaction = acknowledgeFirstOfTwo(broker, topic);
             broker.unload(topic);
             broker.tap().failCreations(SubscriptionLogs.name(topic), ALWAYS);
@@ -48,13 +48,10 @@ class WaitingRequestsIT {
 
             assertThat(abort).succeedsWithin(Pause.TIMEOUT);
             assertDelivered(broker, topic, 0, 1);
-        }
     }
 
     @Test
-    void anAbortSurvivesAnUnloadWhileTheLogCannotBeRead(BrokerCluster cluster) throws Exception {
-        String topic = "persistent://public/default/abort-before-read";
-        try (RunningBroker broker = cluster.run(BrokerCluster.OURS)) {
+    void anAbortSurvivesAnUnloadWhileTheLogCannotBeRead(RunningBroker broker, @Own String topic) throws Exception {
             Transaction transaction = acknowledgeFirstOfTwo(broker, topic);
             long ledger = unloadAndFailReads(broker, topic);
 
@@ -63,14 +60,11 @@ class WaitingRequestsIT {
 
             assertThat(abort).succeedsWithin(Pause.TIMEOUT);
             assertDelivered(broker, topic, 0, 1);
-        }
     }
 
     /** Before the replay, the subscription would write the commit as one of individual acknowledgements. */
     @Test
-    void aCumulativeCommitSurvivesAnUnloadWhileTheLogCannotBeRead(BrokerCluster cluster) throws Exception {
-        String topic = "persistent://public/default/commit-before-read";
-        try (RunningBroker broker = cluster.run(BrokerCluster.OURS)) {
+    void aCumulativeCommitSurvivesAnUnloadWhileTheLogCannotBeRead(RunningBroker broker, @Own String topic) throws Exception {
             Transaction transaction = broker.client().begin();
             try (Consumer<Integer> consumer = broker.client().subscribe(topic, SubscriptionType.Failover)) {
                 broker.client().produce(topic, 2);
@@ -87,14 +81,11 @@ class WaitingRequestsIT {
 
             TransactionClient.commit(transaction);
             assertDelivered(broker, topic, 1);
-        }
     }
 
     /** Coordinators repeat a request that fails in this way, so the transaction ends once an operator has accepted the loss. */
     @Test
-    void anAbortIsRefusedIfTheRecoveryStops(BrokerCluster cluster) throws Exception {
-        String topic = "persistent://public/default/abort-before-stop";
-        try (RunningBroker broker = cluster.run(BrokerCluster.OURS)) {
+    void anAbortIsRefusedIfTheRecoveryStops(RunningBroker broker, @Own String topic) throws Exception {
             Transaction transaction = acknowledgeFirstOfTwo(broker, topic);
             long ledger = broker.ledgersOfLog(topic).get(0);
             broker.unload(topic);
@@ -110,7 +101,6 @@ class WaitingRequestsIT {
                     .havingCause()
                     .isInstanceOf(ServiceUnitNotReadyException.class)
                     .withMessageContaining("ledger " + ledger);
-        }
     }
 
     private static Transaction acknowledgeFirstOfTwo(RunningBroker broker, String topic) throws Exception {

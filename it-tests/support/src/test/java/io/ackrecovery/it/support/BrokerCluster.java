@@ -143,6 +143,7 @@ public final class BrokerCluster implements AutoCloseable {
             Consumer<ServiceConfiguration> change,
             Consumer<AutoConfiguredOpenTelemetrySdkBuilder> telemetry)
             throws Exception {
+        SharedBroker.stop();
         if ((brokersStore != null || oxia != null) && !prepared) {
             initializeLikeTheChart();
             prepared = true;

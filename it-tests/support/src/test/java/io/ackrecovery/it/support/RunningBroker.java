@@ -70,6 +70,14 @@ public final class RunningBroker implements AutoCloseable {
         return client;
     }
 
+    /** The next call of {@link #client} connects another one. */
+    synchronized void closeClient() throws PulsarClientException {
+        if (client != null) {
+            client.close();
+            client = null;
+        }
+    }
+
     public BookKeeperTap tap() {
         return tap;
     }
@@ -200,9 +208,7 @@ public final class RunningBroker implements AutoCloseable {
 
     @Override
     public void close() throws PulsarClientException, PulsarServerException {
-        if (client != null) {
-            client.close();
-        }
+        closeClient();
         // Pulsar can wait forever: it may stop its event loops while BookKeeper's client still closes a channel.
         FutureTask<Void> closing = new FutureTask<>(() -> {
             broker.close();
