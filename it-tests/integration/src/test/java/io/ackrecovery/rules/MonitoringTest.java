@@ -116,7 +116,7 @@ class MonitoringTest {
                 .allSatisfy(family -> assertThat(dashboard).contains(family));
     }
 
-    /** The file has the types and labels that {@link #exposed()} gave in release 2.0.0. */
+    /** The file has the types and labels that {@link #exposed()} gave in release 3.0.0. */
     @Test
     void everyMetricOfTheLastReleaseStillExists() {
         List<String> today = new ArrayList<>();

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The names and settings are those of release 2.0.0. Remove one only if the changelog lists that
+ * The names and settings are those of release 3.0.0. Remove one only if the changelog lists that
  * break. The stored audits are from release 89fa5b84, and stay.
  */
 class ReleasedInterfaceTest {

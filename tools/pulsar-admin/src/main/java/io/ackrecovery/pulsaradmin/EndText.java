@@ -40,7 +40,12 @@ record EndText(Output out, JsonNode report, Optional<String> decision, boolean c
     private void printOne() {
         String state = report.at("/transactions/0/state").asText();
         switch (state) {
-            case "ended", "not_open" -> out.note(summary());
+            case "ended" -> out.note(summary());
+            case "not_open" -> {
+                printFindings();
+                new RulingText(detail().path("ruling")).printEvidence(out);
+                out.note(summary());
+            }
             case "ended_in_part", "failed" -> {}
             case "coordinator_unloaded" -> {
                 printFindings();

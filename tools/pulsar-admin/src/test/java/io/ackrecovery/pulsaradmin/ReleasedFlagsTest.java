@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class ReleasedFlagsTest {
 
-    /** The file has the {@link #flags} of release 2.0.0. */
+    /** The file has the {@link #flags} of release 3.0.0. */
     @Test
     void everyFlagOfTheReleaseStillExists() throws IOException {
         assertThat(Files.readAllLines(Path.of("src/test/resources/released/flags.txt")))

@@ -1,12 +1,9 @@
 package io.ackrecovery.lines.admin;
 
-import io.ackrecovery.it.support.SharedBroker.Own;
-import io.ackrecovery.it.support.SharedBroker;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.RunningBroker;
-import io.ackrecovery.it.support.SharedCluster;
+import io.ackrecovery.it.support.SharedBroker;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.net.URI;
@@ -32,23 +29,23 @@ class WebPortIT {
 
     @Test
     void theWebPortServesTheDashboardTheApiAndEvents(RunningBroker broker) throws Exception {
-            assertThat(send(request(broker, "/"))).startsWith("200 ").contains("<title>Ack Recovery</title>");
-            assertThat(send(request(broker, "/api/v1/recoveries"))).startsWith("200 {\"recoveries\":[");
-            assertThat(send(request(broker, "/api/v1/recoveries/a%2Fb")))
-                    .isEqualTo("404 {\"error\":\"no recovery with this id\"}");
-            assertThat(send(request(broker, "/api/v1/recoveries/a%2Fb/skip")
-                            .POST(BodyPublishers.ofString("{\"preview\": \"a\"}"))))
-                    .isEqualTo("404 {\"error\":\"no recovery with this id\"}");
-            try (BufferedReader events = new BufferedReader(new InputStreamReader(
-                    http.send(
-                                    request(broker, "/api/v1/events")
-                                            .header("Accept-Encoding", "gzip")
-                                            .build(),
-                                    BodyHandlers.ofInputStream())
-                            .body(),
-                    StandardCharsets.UTF_8))) {
-                assertThat(events.readLine()).isEqualTo("event: hello");
-            }
+        assertThat(send(request(broker, "/"))).startsWith("200 ").contains("<title>Ack Recovery</title>");
+        assertThat(send(request(broker, "/api/v1/recoveries"))).startsWith("200 {\"recoveries\":[");
+        assertThat(send(request(broker, "/api/v1/recoveries/a%2Fb")))
+                .isEqualTo("404 {\"error\":\"no recovery with this id\"}");
+        assertThat(send(request(broker, "/api/v1/recoveries/a%2Fb/skip")
+                        .POST(BodyPublishers.ofString("{\"preview\": \"a\"}"))))
+                .isEqualTo("404 {\"error\":\"no recovery with this id\"}");
+        try (BufferedReader events = new BufferedReader(new InputStreamReader(
+                http.send(
+                                request(broker, "/api/v1/events")
+                                        .header("Accept-Encoding", "gzip")
+                                        .build(),
+                                BodyHandlers.ofInputStream())
+                        .body(),
+                StandardCharsets.UTF_8))) {
+            assertThat(events.readLine()).isEqualTo("event: hello");
+        }
     }
 
     private static HttpRequest.Builder request(RunningBroker broker, String path) {

@@ -1,7 +1,5 @@
 package io.ackrecovery.lines.coordinators;
 
-import io.ackrecovery.it.support.SharedBroker.Own;
-import io.ackrecovery.it.support.SharedBroker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
@@ -9,6 +7,8 @@ import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Interception;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
+import io.ackrecovery.it.support.SharedBroker;
+import io.ackrecovery.it.support.SharedBroker.Own;
 import io.ackrecovery.it.support.SharedCluster;
 import io.ackrecovery.it.support.TransactionClient;
 import io.ackrecovery.lines.fixtures.Release;
@@ -148,13 +148,13 @@ class UnavailableTopicIT {
 
     @Test
     void aCommitDoesNotWaitForADeletedTopic(RunningBroker broker, @Own String topic) throws Exception {
-            Transaction transaction = broker.client().begin();
-            broker.client().produce(topic, transaction, 0, 1);
-            broker.broker().getAdminClient().topics().delete(topic, true);
-            // With that correction, Pulsar itself waits for the bundle.
-            broker.setBundleActive(topic, Release.skipsOnlyDeletedTopics());
+        Transaction transaction = broker.client().begin();
+        broker.client().produce(topic, transaction, 0, 1);
+        broker.broker().getAdminClient().topics().delete(topic, true);
+        // With that correction, Pulsar itself waits for the bundle.
+        broker.setBundleActive(topic, Release.skipsOnlyDeletedTopics());
 
-            assertThat(transaction.commit()).succeedsWithin(Duration.ofSeconds(15));
-            broker.setBundleActive(topic, true);
+        assertThat(transaction.commit()).succeedsWithin(Duration.ofSeconds(15));
+        broker.setBundleActive(topic, true);
     }
 }

@@ -1,7 +1,5 @@
 package io.ackrecovery.lines.outages;
 
-import io.ackrecovery.it.support.SharedBroker.Own;
-import io.ackrecovery.it.support.SharedBroker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -9,6 +7,8 @@ import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.LogLines;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
+import io.ackrecovery.it.support.SharedBroker;
+import io.ackrecovery.it.support.SharedBroker.Own;
 import io.ackrecovery.it.support.SharedCluster;
 import io.ackrecovery.it.support.SubscriptionLogs;
 import io.ackrecovery.it.support.TransactionClient;
@@ -107,20 +107,20 @@ class UnloadIT {
     /** The first ledger of the log stays open in BookKeeper, and has one entry more than the managed ledger knows. */
     @Test
     void anUncountedEntryDoesNotChangeTheReplay(RunningBroker ours, @Own String topic) throws Exception {
-            Transaction open = ours.client().begin();
-            try (Consumer<Integer> consumer = ours.client().subscribe(topic)) {
-                ours.client().produce(topic, ACKED + 1);
-                TransactionClient.ack(consumer, open, 1);
-                ours.tap().leaveUncountedEntry(ours.ledgersOfLog(topic).get(0));
-                TransactionClient.ack(consumer, open, ACKED - 1);
-            }
-            assertThat(ours.ledgersOfLog(topic)).hasSize(2);
-            ours.unload(topic);
-            TransactionClient.commit(open);
+        Transaction open = ours.client().begin();
+        try (Consumer<Integer> consumer = ours.client().subscribe(topic)) {
+            ours.client().produce(topic, ACKED + 1);
+            TransactionClient.ack(consumer, open, 1);
+            ours.tap().leaveUncountedEntry(ours.ledgersOfLog(topic).get(0));
+            TransactionClient.ack(consumer, open, ACKED - 1);
+        }
+        assertThat(ours.ledgersOfLog(topic)).hasSize(2);
+        ours.unload(topic);
+        TransactionClient.commit(open);
 
-            try (Consumer<Integer> consumer = ours.client().subscribe(topic)) {
-                assertThat(ours.client().deliveredBeforeNext(consumer)).containsExactly(ACKED);
-            }
+        try (Consumer<Integer> consumer = ours.client().subscribe(topic)) {
+            assertThat(ours.client().deliveredBeforeNext(consumer)).containsExactly(ACKED);
+        }
     }
 
     private static void assertNoLedgerIsOpenedForThreeSeconds(RunningBroker ours) {

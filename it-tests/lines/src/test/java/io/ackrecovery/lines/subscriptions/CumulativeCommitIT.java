@@ -1,7 +1,5 @@
 package io.ackrecovery.lines.subscriptions;
 
-import io.ackrecovery.it.support.SharedBroker.Own;
-import io.ackrecovery.it.support.SharedBroker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -11,6 +9,8 @@ import io.ackrecovery.it.support.DirectSubscription;
 import io.ackrecovery.it.support.Interception;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
+import io.ackrecovery.it.support.SharedBroker;
+import io.ackrecovery.it.support.SharedBroker.Own;
 import io.ackrecovery.it.support.SharedCluster;
 import io.ackrecovery.it.support.SubscriptionRequests;
 import io.ackrecovery.it.support.TransactionClient;

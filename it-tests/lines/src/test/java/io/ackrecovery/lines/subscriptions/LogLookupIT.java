@@ -1,7 +1,5 @@
 package io.ackrecovery.lines.subscriptions;
 
-import io.ackrecovery.it.support.SharedBroker.Own;
-import io.ackrecovery.it.support.SharedBroker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.it.support.BrokerCluster;
@@ -9,6 +7,8 @@ import io.ackrecovery.it.support.Interception;
 import io.ackrecovery.it.support.MetadataReads;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
+import io.ackrecovery.it.support.SharedBroker;
+import io.ackrecovery.it.support.SharedBroker.Own;
 import io.ackrecovery.it.support.SharedCluster;
 import io.ackrecovery.it.support.SubscriptionLogs;
 import io.ackrecovery.it.support.TransactionClient;
@@ -36,33 +36,33 @@ class LogLookupIT {
 
     @Test
     void aFailedLookupIsRepeated(RunningBroker broker, @Own String topic) throws Exception {
-            Transaction open = acknowledgeAndUnload(broker, topic);
-            AtomicInteger lookups = holdFirst(broker, topic, "asyncExists");
-            load(broker, topic);
-            Pause.until(() -> lookups.get() == 1);
-            firstAnswer.completeExceptionally(OUTAGE);
+        Transaction open = acknowledgeAndUnload(broker, topic);
+        AtomicInteger lookups = holdFirst(broker, topic, "asyncExists");
+        load(broker, topic);
+        Pause.until(() -> lookups.get() == 1);
+        firstAnswer.completeExceptionally(OUTAGE);
 
-            assertLoaded(broker, topic);
-            TransactionClient.commit(open);
+        assertLoaded(broker, topic);
+        TransactionClient.commit(open);
     }
 
     @Test
     void aLateFailureDoesNotResetALoadThatACommitHasStarted(RunningBroker broker, @Own String topic) throws Exception {
-            Transaction open = acknowledgeAndUnload(broker, topic);
-            AtomicInteger lookups = holdFirst(broker, topic, "asyncExists");
-            PendingAckHandleImpl handle = load(broker, topic);
-            Pause.until(() -> lookups.get() == 1);
-            TransactionClient.commit(open);
-            firstAnswer.completeExceptionally(OUTAGE);
+        Transaction open = acknowledgeAndUnload(broker, topic);
+        AtomicInteger lookups = holdFirst(broker, topic, "asyncExists");
+        PendingAckHandleImpl handle = load(broker, topic);
+        Pause.until(() -> lookups.get() == 1);
+        TransactionClient.commit(open);
+        firstAnswer.completeExceptionally(OUTAGE);
 
-            for (int i = 0; i < 3; i++) {
-                // The failure reaches the handle in up to three tasks.
-                assertThat(handle.getInternalPinnedExecutor()
-                                .submit(handle::checkIfReady)
-                                .get())
-                        .isTrue();
-            }
-            assertLoaded(broker, topic);
+        for (int i = 0; i < 3; i++) {
+            // The failure reaches the handle in up to three tasks.
+            assertThat(handle.getInternalPinnedExecutor()
+                            .submit(handle::checkIfReady)
+                            .get())
+                    .isTrue();
+        }
+        assertLoaded(broker, topic);
     }
 
     @Test

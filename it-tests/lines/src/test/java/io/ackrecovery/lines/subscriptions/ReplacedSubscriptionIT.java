@@ -1,22 +1,17 @@
 package io.ackrecovery.lines.subscriptions;
 
-import io.ackrecovery.it.support.SharedBroker.Own;
-import io.ackrecovery.it.support.SharedBroker;
 import static io.ackrecovery.it.support.TransactionClient.SUBSCRIPTION;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
-import io.ackrecovery.it.support.SharedCluster;
-import io.ackrecovery.it.support.SharedCluster.ForStock;
+import io.ackrecovery.it.support.SharedBroker;
+import io.ackrecovery.it.support.SharedBroker.Own;
 import io.ackrecovery.it.support.TransactionClient;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.Transaction;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

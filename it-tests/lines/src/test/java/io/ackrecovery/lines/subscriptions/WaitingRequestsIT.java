@@ -1,14 +1,12 @@
 package io.ackrecovery.lines.subscriptions;
 
-import io.ackrecovery.it.support.SharedBroker.Own;
-import io.ackrecovery.it.support.SharedBroker;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Interception;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
-import io.ackrecovery.it.support.SharedCluster;
+import io.ackrecovery.it.support.SharedBroker;
+import io.ackrecovery.it.support.SharedBroker.Own;
 import io.ackrecovery.it.support.SubscriptionLogs;
 import io.ackrecovery.it.support.TransactionClient;
 import java.util.Queue;
@@ -37,70 +35,71 @@ class WaitingRequestsIT {
 
     @Test
     void anAbortSurvivesAnUnloadWhileTheLogCannotBeOpened(RunningBroker broker, @Own String topic) throws Exception {
-            Transaction transaction = acknowledgeFirstOfTwo(broker, topic);
-            broker.unload(topic);
-            broker.tap().failCreations(SubscriptionLogs.name(topic), ALWAYS);
+        Transaction transaction = acknowledgeFirstOfTwo(broker, topic);
+        broker.unload(topic);
+        broker.tap().failCreations(SubscriptionLogs.name(topic), ALWAYS);
 
-            CompletableFuture<Void> abort = transaction.abort();
-            awaitWaitingRequest(broker, topic);
-            broker.unload(topic);
-            broker.tap().failCreations(SubscriptionLogs.name(topic), 0);
+        CompletableFuture<Void> abort = transaction.abort();
+        awaitWaitingRequest(broker, topic);
+        broker.unload(topic);
+        broker.tap().failCreations(SubscriptionLogs.name(topic), 0);
 
-            assertThat(abort).succeedsWithin(Pause.TIMEOUT);
-            assertDelivered(broker, topic, 0, 1);
+        assertThat(abort).succeedsWithin(Pause.TIMEOUT);
+        assertDelivered(broker, topic, 0, 1);
     }
 
     @Test
     void anAbortSurvivesAnUnloadWhileTheLogCannotBeRead(RunningBroker broker, @Own String topic) throws Exception {
-            Transaction transaction = acknowledgeFirstOfTwo(broker, topic);
-            long ledger = unloadAndFailReads(broker, topic);
+        Transaction transaction = acknowledgeFirstOfTwo(broker, topic);
+        long ledger = unloadAndFailReads(broker, topic);
 
-            CompletableFuture<Void> abort = transaction.abort();
-            unloadDuringReplay(broker, topic, ledger);
+        CompletableFuture<Void> abort = transaction.abort();
+        unloadDuringReplay(broker, topic, ledger);
 
-            assertThat(abort).succeedsWithin(Pause.TIMEOUT);
-            assertDelivered(broker, topic, 0, 1);
+        assertThat(abort).succeedsWithin(Pause.TIMEOUT);
+        assertDelivered(broker, topic, 0, 1);
     }
 
     /** Before the replay, the subscription would write the commit as one of individual acknowledgements. */
     @Test
-    void aCumulativeCommitSurvivesAnUnloadWhileTheLogCannotBeRead(RunningBroker broker, @Own String topic) throws Exception {
-            Transaction transaction = broker.client().begin();
-            try (Consumer<Integer> consumer = broker.client().subscribe(topic, SubscriptionType.Failover)) {
-                broker.client().produce(topic, 2);
-                consumer.acknowledgeCumulativeAsync(
-                                TransactionClient.receive(consumer, 1).get(0).getMessageId(), transaction)
-                        .get(15, TimeUnit.SECONDS);
-            }
-            long ledger = unloadAndFailReads(broker, topic);
-            CompletableFuture<Void> answered = new CompletableFuture<>();
-            keepLogOpenUntil(answered, broker, topic);
+    void aCumulativeCommitSurvivesAnUnloadWhileTheLogCannotBeRead(RunningBroker broker, @Own String topic)
+            throws Exception {
+        Transaction transaction = broker.client().begin();
+        try (Consumer<Integer> consumer = broker.client().subscribe(topic, SubscriptionType.Failover)) {
+            broker.client().produce(topic, 2);
+            consumer.acknowledgeCumulativeAsync(
+                            TransactionClient.receive(consumer, 1).get(0).getMessageId(), transaction)
+                    .get(15, TimeUnit.SECONDS);
+        }
+        long ledger = unloadAndFailReads(broker, topic);
+        CompletableFuture<Void> answered = new CompletableFuture<>();
+        keepLogOpenUntil(answered, broker, topic);
 
-            end(broker, topic, transaction, TxnAction.COMMIT).whenComplete((none, failure) -> answered.complete(null));
-            unloadDuringReplay(broker, topic, ledger);
+        end(broker, topic, transaction, TxnAction.COMMIT).whenComplete((none, failure) -> answered.complete(null));
+        unloadDuringReplay(broker, topic, ledger);
 
-            TransactionClient.commit(transaction);
-            assertDelivered(broker, topic, 1);
+        TransactionClient.commit(transaction);
+        assertDelivered(broker, topic, 1);
     }
 
     /** Coordinators repeat a request that fails in this way, so the transaction ends once an operator has accepted the loss. */
     @Test
     void anAbortIsRefusedIfTheRecoveryStops(RunningBroker broker, @Own String topic) throws Exception {
-            Transaction transaction = acknowledgeFirstOfTwo(broker, topic);
-            long ledger = broker.ledgersOfLog(topic).get(0);
-            broker.unload(topic);
-            broker.tap().failCreations(SubscriptionLogs.name(topic), ALWAYS);
+        Transaction transaction = acknowledgeFirstOfTwo(broker, topic);
+        long ledger = broker.ledgersOfLog(topic).get(0);
+        broker.unload(topic);
+        broker.tap().failCreations(SubscriptionLogs.name(topic), ALWAYS);
 
-            CompletableFuture<Void> abort = end(broker, topic, transaction, TxnAction.ABORT);
-            awaitWaitingRequest(broker, topic);
-            broker.broker().getBookKeeperClient().deleteLedger(ledger);
+        CompletableFuture<Void> abort = end(broker, topic, transaction, TxnAction.ABORT);
+        awaitWaitingRequest(broker, topic);
+        broker.broker().getBookKeeperClient().deleteLedger(ledger);
 
-            assertThat(abort)
-                    .failsWithin(Pause.TIMEOUT)
-                    .withThrowableThat()
-                    .havingCause()
-                    .isInstanceOf(ServiceUnitNotReadyException.class)
-                    .withMessageContaining("ledger " + ledger);
+        assertThat(abort)
+                .failsWithin(Pause.TIMEOUT)
+                .withThrowableThat()
+                .havingCause()
+                .isInstanceOf(ServiceUnitNotReadyException.class)
+                .withMessageContaining("ledger " + ledger);
     }
 
     private static Transaction acknowledgeFirstOfTwo(RunningBroker broker, String topic) throws Exception {

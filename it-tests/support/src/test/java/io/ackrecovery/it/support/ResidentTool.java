@@ -32,6 +32,13 @@ final class ResidentTool {
     /** That of a new JVM's arguments and output. */
     private static final Charset LOCALE = Charset.forName(System.getProperty("native.encoding"));
 
+    private static volatile OutputStream answer = OutputStream.nullOutputStream();
+
+    /** Building all commands of pulsar-admin takes longer than running one, so it serves its folder again. */
+    private static Object adminTool;
+
+    private static Properties adminConf;
+
     private ResidentTool() {}
 
     /** Takes {@link #ADMIN} or {@link #CLI}. */
@@ -39,19 +46,20 @@ final class ResidentTool {
         haltAtTheEndOf(System.in, new CompletableFuture<>());
         try (ServerSocket server = new ServerSocket(0, 0, InetAddress.getByName("127.0.0.1"))) {
             System.out.println(server.getLocalPort());
+            System.setOut(fields('1'));
+            System.setErr(fields('2'));
             while (true) {
                 try (Socket caller = server.accept()) {
                     caller.setTcpNoDelay(true);
-                    answer(
-                            Class.forName(tool[0]),
-                            new BufferedInputStream(caller.getInputStream()),
-                            caller.getOutputStream());
+                    answer = caller.getOutputStream();
+                    serve(Class.forName(tool[0]), new BufferedInputStream(caller.getInputStream()));
+                    answer = OutputStream.nullOutputStream();
                 }
             }
         }
     }
 
-    private static void answer(Class<?> tool, InputStream request, OutputStream answer) throws Exception {
+    private static void serve(Class<?> tool, InputStream request) throws Exception {
         Path folder = Path.of(field(request));
         String[] arguments = new String[Integer.parseInt(field(request))];
         for (int i = 0; i < arguments.length; i++) {
@@ -59,13 +67,11 @@ final class ResidentTool {
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
         haltAtTheEndOf(request, done);
-        System.setOut(fields('1', answer));
-        System.setErr(fields('2', answer));
         int exitCode = tool.getName().equals(ADMIN) ? runAdmin(tool, folder, arguments) : runCli(tool, arguments);
         System.out.flush();
         System.err.flush();
         done.complete(null);
-        fields('x', answer).append(Integer.toString(exitCode)).flush();
+        fields('x').append(Integer.toString(exitCode)).flush();
     }
 
     /** These two do what the tool's main method does before it ends the JVM. */
@@ -83,13 +89,20 @@ final class ResidentTool {
         }
         conf.setProperty(
                 "cliExtensionsDirectory", folder.resolve("cliextensions").toString());
-        Object tool = type.getConstructor(Properties.class).newInstance(conf);
+        Object tool = conf.equals(adminConf)
+                ? adminTool
+                : type.getConstructor(Properties.class).newInstance(conf.clone());
+        // Pulsar's own commands and options keep state.
+        boolean isOurs = arguments.length > 0 && arguments[0].equals("ack-recovery");
+        adminTool = tool;
+        adminConf = isOurs ? conf : null;
         Method run = type.getDeclaredMethod("run", String[].class);
         run.setAccessible(true);
         boolean succeeded = (Boolean) run.invoke(tool, (Object) arguments);
         Object supplier = Interception.field(type, "pulsarAdminSupplier", tool);
         if (Interception.field(supplier.getClass(), "admin", supplier) instanceof AutoCloseable admin) {
             admin.close();
+            Interception.setField(supplier.getClass(), "admin", supplier, null);
         }
         return succeeded ? 0 : 1;
     }
@@ -105,7 +118,7 @@ final class ResidentTool {
         return field.toString(LOCALE);
     }
 
-    private static PrintStream fields(char kind, OutputStream answer) {
+    private static PrintStream fields(char kind) {
         OutputStream untilFlushed = new ByteArrayOutputStream() {
             @Override
             public synchronized void flush() throws IOException {

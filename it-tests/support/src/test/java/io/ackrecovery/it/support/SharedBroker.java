@@ -115,9 +115,14 @@ public final class SharedBroker implements ParameterResolver, AfterEachCallback 
                 part.field().set(part.owner(), part.value());
             }
         }
-        assertThat(service.getConfiguration()).as("the shared broker's settings").hasToString(settings);
+        assertThat(service.getConfiguration())
+                .as("the shared broker's settings")
+                .hasToString(settings);
         broker.closeClient();
-        service.getAdminClient().namespaces().deleteNamespaceAsync(namespace, true).get(1, TimeUnit.MINUTES);
+        service.getAdminClient()
+                .namespaces()
+                .deleteNamespaceAsync(namespace, true)
+                .get(1, TimeUnit.MINUTES);
         assertThat(service.getBrokerService().getTopics().keySet())
                 .as("topics that the test has left in the shared broker")
                 .allMatch(topic -> topic.contains("://pulsar/") || topic.contains("://" + namespace + "/"));

@@ -8,6 +8,7 @@ import io.ackrecovery.simulation.time.EventLoop;
 import io.ackrecovery.store.record.MessageRecordReader;
 import io.ackrecovery.store.replay.RecordHandler;
 import io.ackrecovery.supervisor.status.Outcome;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -79,6 +80,19 @@ class BudgetSimulationTest {
         runUntil(() -> node.closed.size() == leaving.size() && logs.reservedBytes() == 0, Duration.ofSeconds(3));
 
         assertThat(logs.heldBytes(0)).isZero();
+    }
+
+    @Test
+    void aFinishedSimulationLeavesTheHeap() {
+        start(1);
+        runUntilComplete(randomLogs(3), Duration.ofMinutes(5));
+        WeakReference<EventLoop> finished = new WeakReference<>(loop);
+        node.close();
+        start(2);
+
+        System.gc();
+
+        assertThat(finished.get()).isNull();
     }
 
     private List<Target> randomLogs(int count) {

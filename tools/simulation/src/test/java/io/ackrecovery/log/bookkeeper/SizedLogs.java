@@ -63,7 +63,7 @@ final class SizedLogs implements PendingAckLogs, Timing {
 
     private record Copy(WeakReference<byte[]> payload, int bytes) {}
 
-    private final EventLoop loop;
+    private EventLoop loop;
     private final BatchReads batches;
     private final List<Stored> logs = new ArrayList<>();
     private final Map<Storage, BookKeeper> clients = new EnumMap<>(Storage.class);
@@ -113,10 +113,13 @@ final class SizedLogs implements PendingAckLogs, Timing {
         return copiedBytes;
     }
 
-    /** The windows of a client keep this object on the heap for good, and each later collection would visit its copies. */
+    /** The windows of a client stay on the heap while the client does, and they refer to this object as their clock. */
     void forget() {
         copies.clear();
         bookies = Optional.empty();
+        clients.clear();
+        logs.clear();
+        loop = null;
     }
 
     long reservedBytes() {
