@@ -1,6 +1,7 @@
 import io.ackrecovery.admin.ClusterPeers;
 import io.ackrecovery.admin.RecoveryMetrics;
 import io.ackrecovery.log.LogCorrupted;
+import io.ackrecovery.log.LogRead;
 import io.ackrecovery.log.ObjectMissing;
 import io.ackrecovery.log.bookkeeper.ApplicationLogs;
 import io.ackrecovery.log.bookkeeper.BatchReads;
@@ -52,6 +53,7 @@ final class NamedCalls {
 
     void service(RecoveryService service, LogRecovery request, ClusterNode cluster, Meter meter) {
         service.recoverAllowingSkips("log", request);
+        request.approved().toText();
         service.system().tell(new RecoverySupervisor.StorageReturned(Set.of("bookie")));
         service.system().tell(new RecoverySupervisor.AllowSkips("log"));
         Recoveries recoveries = service.recoveries(Duration.ofSeconds(1));
@@ -62,6 +64,15 @@ final class NamedCalls {
         cluster.join(List.of("127.0.0.1:7355"));
         ClusterPeers.of(cluster);
         RecoveryMetrics.create(meter);
+    }
+
+    void retry(RecoveryService service, Outcome.Stopped stopped, Outcome.Complete complete) {
+        service.retry(stopped);
+        complete.end();
+    }
+
+    void wrappedRead(CompletableFuture<String> forwarded) {
+        LogRead.of(forwarded, LogRead.stateOf(forwarded));
     }
 
     void policy(FailurePolicy policy, Outcome.Stopped stopped) {
