@@ -20,7 +20,6 @@ import io.netty.buffer.Unpooled;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -444,9 +443,7 @@ class TransactionBufferIT {
             assertThat(hanging.send(committed, "commit", topic))
                     .startsWith("409")
                     .contains("--accept-loss");
-            assertThat(hanging.send(
-                            committed, "commit", Map.of("topics", List.of(topic), "facts", List.of("loss_accepted"))))
-                    .startsWith("200");
+            assertThat(hanging.sendAcceptingLoss(committed, "commit", topic)).startsWith("200");
             assertThat(delivered(topic, 15)).contains(1, 2, 50);
         } finally {
             broker.broker().getConfiguration().setAutoSkipNonRecoverableData(false);

@@ -1,11 +1,11 @@
 package io.ackrecovery.lines.topics;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import ch.qos.logback.classic.Level;
 import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.HangingResource;
 import io.ackrecovery.it.support.Interception;
 import io.ackrecovery.it.support.LogLines;
 import io.ackrecovery.it.support.Pause;
@@ -342,8 +342,9 @@ class TopicRecoveryIT {
                 .gateAdds(
                         broker.loaded(topic).getManagedLedger().getLedgersInfo().lastKey(), writable);
         try {
-            assertThatThrownBy(() -> recovery().end(inDoubt, "commit")).hasMessageContaining("but was: 50");
-            assertThatThrownBy(() -> recovery().end(inDoubt, "abort")).hasMessageContaining("can still take effect");
+            HangingResource api = new HangingResource(broker);
+            assertThat(api.sendAcceptingLoss(inDoubt, "commit", topic)).startsWith("50");
+            assertThat(api.sendAcceptingLoss(inDoubt, "abort", topic)).contains("can still take effect");
         } finally {
             writable.complete(null);
         }

@@ -11,6 +11,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -84,6 +85,11 @@ public record HangingResource(PulsarService broker, String role) {
     /** Sends {@code preview}, {@code commit} or {@code abort}. Returns the status and the body. */
     public String send(Object transaction, String command, String... topics) throws Exception {
         return send(transaction, command, Map.of("topics", topics));
+    }
+
+    /** For a broker in which other tests have lost ledgers, so that no search is complete. */
+    public String sendAcceptingLoss(Object transaction, String command, String topic) throws Exception {
+        return send(transaction, command, Map.of("topics", List.of(topic), "facts", List.of("loss_accepted")));
     }
 
     public String send(Object transaction, String command, Map<String, ?> body) throws Exception {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
  * Gives tests a {@link RunningBroker} with the plug-in and its API, and a topic in a namespace of their own. The broker runs
- * on, also for the next class, until a test starts another one. After each test, its namespace is deleted and its
+ * on, also for the next class, until a test starts another one. After each test, its namespace is unloaded and its
  * interceptions end. A test fails if it leaves a changed setting, a replaced provider, or a topic elsewhere.
  */
 public final class SharedBroker implements ParameterResolver, AfterEachCallback {
@@ -33,6 +33,8 @@ public final class SharedBroker implements ParameterResolver, AfterEachCallback 
     public @interface Own {}
 
     private record Part(Field field, Object owner, Object value) {}
+
+    private static final String NAMESPACES = "public/test-";
 
     private static BrokerCluster cluster;
     private static RunningBroker broker;
@@ -64,17 +66,14 @@ public final class SharedBroker implements ParameterResolver, AfterEachCallback 
         if (broker == null) {
             start();
         }
-        String own = "public/test-" + ++tests;
+        String own = NAMESPACES + ++tests;
         broker.broker().getAdminClient().namespaces().createNamespace(own, Set.of("it"));
         namespace = own;
     }
 
     private static void start() throws Exception {
         cluster = new BrokerCluster();
-        broker = cluster.run(BrokerCluster.OURS, conf -> {
-            BrokerCluster.serveApi(conf);
-            conf.setForceDeleteNamespaceAllowed(true);
-        });
+        broker = cluster.run(BrokerCluster.OURS, BrokerCluster::serveApi);
         PulsarService service = broker.broker();
         settings = service.getConfiguration().toString();
         for (Object owner : List.of(
@@ -119,13 +118,10 @@ public final class SharedBroker implements ParameterResolver, AfterEachCallback 
                 .as("the shared broker's settings")
                 .hasToString(settings);
         broker.closeClient();
-        service.getAdminClient()
-                .namespaces()
-                .deleteNamespaceAsync(namespace, true)
-                .get(1, TimeUnit.MINUTES);
+        service.getAdminClient().namespaces().unloadAsync(namespace).get(1, TimeUnit.MINUTES);
         assertThat(service.getBrokerService().getTopics().keySet())
                 .as("topics that the test has left in the shared broker")
-                .allMatch(topic -> topic.contains("://pulsar/") || topic.contains("://" + namespace + "/"));
+                .allMatch(topic -> topic.contains("://pulsar/") || topic.contains("://" + NAMESPACES));
     }
 
     /** Tests that start a broker look at all threads and log lines of this JVM. */
