@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * A shell in an ASCII locale, in which {@code pulsar-admin} has our commands and addresses one broker. Blocking. The tool runs
- * in a {@link ResidentTool}, unless a command sets {@code COLUMNS} or {@code LC_ALL}.
+ * in a {@link ResidentTool}, unless a command sets {@code COLUMNS} or {@code LC_ALL}, or names a file.
  */
 public final class OperatorShell {
 
@@ -54,7 +54,7 @@ public final class OperatorShell {
         Path script = Files.writeString(
                 folder.resolve("pulsar-admin"), """
                 #!/usr/bin/env bash
-                [ "$COLUMNS $LC_ALL" = "%s C" ] || %s %s client.conf "$@"
+                [[ "$COLUMNS $LC_ALL" = "%s C" && $* != *--filename* ]] || %s %s client.conf "$@"
                 %s""".formatted(COLUMNS, JAVA, ResidentTool.ADMIN, Residents.CALL));
         assertThat(script.toFile().setExecutable(true)).isTrue();
     }
