@@ -44,7 +44,7 @@ final class ResidentTool {
     /** Takes {@link #ADMIN} or {@link #CLI}. */
     public static void main(String[] tool) throws Exception {
         haltAtTheEndOf(System.in, new CompletableFuture<>());
-        try (ServerSocket server = new ServerSocket(0, 0, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
             System.out.println(server.getLocalPort());
             System.setOut(fields('1'));
             System.setErr(fields('2'));
