@@ -4,6 +4,7 @@ import io.ackrecovery.admin.hanging.HangingReport;
 import io.ackrecovery.supervisor.internal.CertificateExpiry;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -122,6 +123,8 @@ record BrokerFacts(
 
         Transactions {
             cautions = List.copyOf(cautions);
+            // The answer of a broker that is too old then counts as missing.
+            Objects.requireNonNull(held);
         }
 
         Transactions(int ready, boolean isChecked, Sample hanging, Sample old, List<HangingReport.NotKnown> notKnown) {

@@ -2,6 +2,7 @@ package io.ackrecovery.pulsar.operations.diagnose;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ackrecovery.admin.brokers.Gathered;
 import io.ackrecovery.admin.diagnose.Diagnosis.Finding;
 import io.ackrecovery.admin.hanging.HangingReport.NotKnown;
@@ -56,6 +57,14 @@ class HeldTopicFindingsTest {
         hangsIn(Stream.of(new Place(TOPIC + 0, "s")));
 
         assertThat(finding().summary()).isEqualTo("Acknowledgements of s on t/n/0 stay pending.");
+    }
+
+    @Test
+    void aBrokerThatIsTooOldCountsAsMissing() {
+        hangsIn(Stream.of(new Place(TOPIC + "old", null)));
+        ((ObjectNode) gathered.answers().get("b:0").get("transactions")).remove("held");
+
+        assertThat(finding().toString()).contains("b:0").containsIgnoringCase("brokers_missing");
     }
 
     @Test

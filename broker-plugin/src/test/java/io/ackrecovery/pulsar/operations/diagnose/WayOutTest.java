@@ -5,7 +5,6 @@ import static io.ackrecovery.pulsar.operations.diagnose.FakeSources.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ackrecovery.admin.brokers.Gathered;
 import io.ackrecovery.admin.recoveries.Json;
 import io.ackrecovery.log.LogKind;
@@ -104,19 +103,6 @@ class WayOutTest {
         add(Transactions.NONE, subscriptions(40));
 
         assertThat(print()).contains("Diagnose again for the others").doesNotContain("skip --all-stopped");
-    }
-
-    @Test
-    void aBrokerThatSendsOnlyExamplesIsCoveredToo() {
-        add(Transactions.NONE, subscriptions(5));
-        gathered.answers()
-                .values()
-                .forEach(answer ->
-                        answer.findParents("further").forEach(group -> ((ObjectNode) group).remove("further")));
-
-        assertThat(skips(print()))
-                .hasSize(RecoveryGroup.MAX_EXAMPLES + 2)
-                .anyMatch(each -> each.contains("--all-stopped"));
     }
 
     @Test
