@@ -45,7 +45,7 @@ tools_of() {
   cat "$1/target/class-path"
 }
 
-# Prints the class path of Error Prone, NullAway and JUnit's console.
+# Prints the class path of Error Prone, NullAway, JUnit's console and H2.
 tools() {
   tools_of .ci/tools
 }

@@ -27,6 +27,12 @@
       <artifactId>junit-platform-console-standalone</artifactId>
       <version>1.14.5</version>
     </dependency>
+    <dependency>
+      <!-- For an example of the last release. -->
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+      <version>2.3.232</version>
+    </dependency>
   </dependencies>
 
   <build>
