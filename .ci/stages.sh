@@ -95,7 +95,7 @@ print_slowest() {
 # A run without named stages records its pass for bin/release.
 # shellcheck disable=SC2154
 run_stages() {
-  local after_failure=$1 name start status result failed=0 summary=() tree= began
+  local after_failure=$1 name start status result failed=0 began summary=() tree=
   shift
   [ "${1:-}" != --list ] || { printf '%s\n' "${stages[@]}"; return; }
   if [ $# = 0 ]; then
