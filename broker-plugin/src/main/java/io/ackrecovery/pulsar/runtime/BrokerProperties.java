@@ -28,6 +28,9 @@ final class BrokerProperties {
     private static final String ROOT = "ack-recovery";
     private static final String PREFIX = "ackRecovery";
 
+    /** 3.0.0 starts with such settings. As unknown names, they would keep an upgraded broker from starting. */
+    private static final String REMOVED = "ackRecoveryClusterOutage";
+
     /** A name whose start differs from the prefix in up to so many letters gets a warning. */
     private static final int MAX_TYPOS = 2;
 
@@ -64,7 +67,9 @@ final class BrokerProperties {
     Map<String, String> unknown(Properties brokerConf) {
         Map<String, String> errors = new TreeMap<>();
         brokerConf.stringPropertyNames().stream()
-                .filter(name -> name.startsWith(PREFIX) && keyOf(name).isEmpty())
+                .filter(name -> name.startsWith(PREFIX)
+                        && !isRemoved(name)
+                        && keyOf(name).isEmpty())
                 .forEach(name -> errors.put(name, "broker.conf: " + describeUnknown(name)));
         return errors;
     }
@@ -100,7 +105,9 @@ final class BrokerProperties {
         for (String name : byPrecedence) {
             String key = keyOf(name).orElse(null);
             if (key == null) {
-                if (looksLikeOurs(letters(name))) {
+                if (isRemoved(name)) {
+                    warnings.accept(name + " is ignored, because a cluster no longer detects outages; delete it");
+                } else if (looksLikeOurs(letters(name))) {
                     warnings.accept(describeUnknown(name));
                 }
             } else if (written.putIfAbsent(key, name) != null) {
@@ -112,6 +119,10 @@ final class BrokerProperties {
 
     private Optional<String> keyOf(String name) {
         return isCommentedOut(name) ? Optional.empty() : Optional.ofNullable(keysByLetters.get(letters(name)));
+    }
+
+    private static boolean isRemoved(String name) {
+        return letters(name).startsWith(letters(REMOVED));
     }
 
     /** Pulsar takes such a line for a property: a comment of another format, or one after a byte-order mark. */

@@ -49,6 +49,13 @@ class BrokerPropertiesTest {
         assertThat(warnings).singleElement().asString().endsWith("the most similar one is ackRecoverySkipLostData");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"Window=10s", "MinRecoveries=10", "Share=0.5", "ProbeInterval=5s", "Step=1s"})
+    void aSettingOfTheFormerOutageRuleOnlyGetsAWarning(String setting) throws IOException {
+        assertThat(read("ackRecoveryClusterOutage" + setting).cluster()).isEqualTo(read("").cluster());
+        assertThat(warnings).singleElement().asString().endsWith("no longer detects outages; delete it");
+    }
+
     @Test
     void noNameOfPulsarLooksLikeOurs() throws IOException {
         read(Stream.of(ServiceConfiguration.class.getDeclaredFields())
