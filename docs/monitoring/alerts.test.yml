@@ -23,15 +23,20 @@ tests:
         values: '0+0x4 2+0x4 0'
       - series: 'ack_recovery_recoveries{instance="b",ack_recovery_kind="subscription",ack_recovery_phase="recovered"}'
         values: '9+0x10'
+      - series: 'ack_recovery_recoveries{instance="c",ack_recovery_kind="transaction_buffer",ack_recovery_phase="stopped"}'
+        values: '0+0x4 1+0x4 0'
+      - series: 'ack_recovery_hanging_transactions{instance="c"}'
+        values: '0 1x9'
     alert_rule_test:
       - {alertname: AckRecoveryStopped, eval_time: 4m, exp_alerts: []}
       - alertname: AckRecoveryStopped
         eval_time: 7m
         exp_alerts:
-          - exp_labels: {instance: b, severity: critical, ack_recovery_kind: subscription}
+          - exp_labels: {severity: critical}
             exp_annotations:
-              summary: "2 recoveries of type subscription have stopped on b"
+              summary: "3 recoveries have stopped"
               runbook: docs/operations.md#ackrecoverystopped
+      - {alertname: AckRecoveryHangingTransactions, eval_time: 8m, exp_alerts: []}
       - {alertname: AckRecoveryStopped, eval_time: 10m, exp_alerts: []}
   - name: an outage of more than five minutes
     interval: 1m
@@ -43,12 +48,71 @@ tests:
       - alertname: AckRecoveryOutage
         eval_time: 6m
         exp_alerts:
-          - exp_labels: {instance: b, severity: critical}
+          - exp_labels: {severity: critical}
             exp_annotations:
-              summary: "Many recoveries fail at the same time on b"
+              summary: "Many recoveries fail at the same time"
               runbook: docs/operations.md#ackrecoveryoutage
       - {alertname: AckRecoveryOutage, eval_time: 10m, exp_alerts: []}
-  - name: a skip
+  - name: a broker that comes back without the plug-in, and one that has no topic yet
+    interval: 1m
+    input_series:
+      - {series: 'up{instance="b"}', values: '1x40'}
+      - {series: 'up{instance="c"}', values: '1x40'}
+      - {series: 'pulsar_broker_topics_count{instance="b"}', values: '5x40'}
+      - {series: 'pulsar_broker_topics_count{instance="c"}', values: '0x40'}
+      - {series: 'ack_recovery_active{instance="b"}', values: '1x9 stale _x20 1x9'}
+    alert_rule_test:
+      - {alertname: AckRecoveryMissing, eval_time: 20m, exp_alerts: []}
+      - alertname: AckRecoveryMissing
+        eval_time: 26m
+        exp_alerts:
+          - exp_labels: {instance: b, severity: critical}
+            exp_annotations:
+              summary: "Ack Recovery is missing on b"
+              runbook: docs/operations.md#ackrecoverymissing
+      - {alertname: AckRecoveryMissing, eval_time: 35m, exp_alerts: []}
+  - name: one failed read, and then a consumer that stands at a lost ledger
+    interval: 1m
+    input_series:
+      - {series: 'ack_recovery_active{instance="b"}', values: '1x40'}
+      - {series: 'pulsar_ml_ReadEntriesErrors{instance="b"}', values: '0 0.1 0x9 0.1 0 0.1x9 0x15'}
+    alert_rule_test:
+      - {alertname: AckRecoveryConsumersCannotRead, eval_time: 6m, exp_alerts: []}
+      - alertname: AckRecoveryConsumersCannotRead
+        eval_time: 18m
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations:
+              summary: "Reads of topics keep failing; consumers may get nothing"
+              runbook: docs/operations.md#ackrecoveryconsumerscannotread
+      - {alertname: AckRecoveryConsumersCannotRead, eval_time: 30m, exp_alerts: []}
+  - name: an operator's skip, a missing ledger, and their gaps after a restart
+    interval: 1m
+    input_series:
+      - {series: 'ack_recovery_losses_total{instance="b",ack_recovery_cause="skip"}', values: '0x4 1x54 0x20'}
+      - {series: 'ack_recovery_losses_total{instance="b",ack_recovery_cause="missing_ledger"}', values: '0x29 1x29 0x20'}
+      - {series: 'ack_recovery_gaps_total{instance="b"}', values: '0x4 1x24 2x50'}
+      - {series: 'process_start_time_seconds{instance="b"}', values: '0x59 3600x20'}
+    alert_rule_test:
+      - {alertname: AckRecoveryDataLost, eval_time: 10m, exp_alerts: []}
+      - alertname: AckRecoveryDataSkipped
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {instance: b, severity: warning}
+            exp_annotations:
+              summary: "Lost data was skipped on b"
+              runbook: docs/operations.md#ackrecoverydataskipped
+      - {alertname: AckRecoveryDataSkipped, eval_time: 35m, exp_alerts: []}
+      - alertname: AckRecoveryDataLost
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations:
+              summary: "Data was lost, and no recovery has waited for an operator"
+              runbook: docs/operations.md#ackrecoverydatalost
+      - {alertname: AckRecoveryDataLost, eval_time: 65m, exp_alerts: []}
+      - {alertname: AckRecoveryDataSkipped, eval_time: 65m, exp_alerts: []}
+  - name: a skip on a node
     interval: 1m
     input_series:
       - series: 'ack_recovery_gaps_total{instance="b"}'
@@ -197,9 +261,9 @@ tests:
       - alertname: AckRecoveryHangingTransactions
         eval_time: 6m
         exp_alerts:
-          - exp_labels: {instance: b, severity: critical}
+          - exp_labels: {severity: critical}
             exp_annotations:
-              summary: "2 transactions hang on b; consumers may get nothing"
+              summary: "At least 2 transactions hang; consumers may get nothing"
               runbook: docs/operations.md#ackrecoveryhangingtransactions
       - {alertname: AckRecoveryHangingTransactions, eval_time: 12m, exp_alerts: []}
   - name: a coordinator that gives no answer for a quarter of an hour

@@ -1,5 +1,6 @@
 # Prometheus alert rules for Ack Recovery. docs/operations.md explains each alert.
 # An alert keeps the labels pod, namespace and cluster if its target has them, as with Pulsar's Helm chart.
+# The alerts for an incident of all brokers keep only the last two, so that it pages once.
 groups:
   - name: ack-recovery
     rules:
@@ -11,32 +12,78 @@ groups:
         annotations:
           summary: "Ack Recovery is configured on {{ or $labels.pod $labels.instance }}{{ with $labels.cluster }} in Pulsar cluster {{ . }}{{ end }}, but not active"
           runbook: docs/operations.md#ackrecoverynotactive
+      # Pulsar's own series can have other labels namespace and cluster than their target, so they are joined by instance.
+      - alert: AckRecoveryMissing
+        expr: >-
+          max by (instance, pod, namespace, cluster) (
+            (up == 1 and on (instance) pulsar_broker_topics_count > 0 unless on (instance) ack_recovery_active)
+            and on (job, namespace, cluster) last_over_time(ack_recovery_active[1d])
+          )
+        for: 15m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Ack Recovery is missing on {{ or $labels.pod $labels.instance }}{{ with $labels.cluster }} in Pulsar cluster {{ . }}{{ end }}"
+          runbook: docs/operations.md#ackrecoverymissing
       - alert: AckRecoveryStopped
-        expr: sum by (instance, pod, namespace, cluster, ack_recovery_kind) (ack_recovery_recoveries{ack_recovery_phase="stopped"}) > 0
+        expr: sum by (namespace, cluster) (ack_recovery_recoveries{ack_recovery_phase="stopped"}) > 0
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: "{{ $value }} recoveries of type {{ $labels.ack_recovery_kind }} have stopped on {{ or $labels.pod $labels.instance }}{{ with $labels.cluster }} in Pulsar cluster {{ . }}{{ end }}"
+          summary: "{{ $value }} recoveries have stopped{{ with $labels.cluster }} in Pulsar cluster {{ . }}{{ end }}"
           runbook: docs/operations.md#ackrecoverystopped
       - alert: AckRecoveryOutage
-        expr: max by (instance, pod, namespace, cluster) (ack_recovery_outage) > 0
+        expr: max by (namespace, cluster) (ack_recovery_outage) > 0
         for: 5m
         labels:
           severity: critical
         annotations:
-          summary: "Many recoveries fail at the same time on {{ or $labels.pod $labels.instance }}{{ with $labels.cluster }} in Pulsar cluster {{ . }}{{ end }}"
+          summary: "Many recoveries fail at the same time{{ with $labels.cluster }} in Pulsar cluster {{ . }}{{ end }}"
           runbook: docs/operations.md#ackrecoveryoutage
+      - alert: AckRecoveryConsumersCannotRead
+        expr: >-
+          count by (namespace, cluster) (ack_recovery_active and on (instance) max_over_time(pulsar_ml_ReadEntriesErrors[3m]) > 0)
+          unless on (namespace, cluster) (ack_recovery_recoveries{ack_recovery_phase="stopped"} > 0 or ack_recovery_outage > 0)
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Reads of topics keep failing{{ with $labels.cluster }} in Pulsar cluster {{ . }}{{ end }}; consumers may get nothing"
+          runbook: docs/operations.md#ackrecoveryconsumerscannotread
       # increase() misses what was counted before the first scrape of a new series or a restarted process.
+      - alert: AckRecoveryDataLost
+        expr: >-
+          sum by (namespace, cluster) (
+            ack_recovery_losses_total{ack_recovery_cause=~"missing_ledger|automatic_skip"} > 0
+            and (
+              increase(ack_recovery_losses_total[15m]) > 0
+              or (ack_recovery_losses_total unless last_over_time(ack_recovery_losses_total[1h] offset 15m))
+              or (ack_recovery_losses_total and on (instance) (time() - process_start_time_seconds < 900))
+            )
+          )
+        labels:
+          severity: critical
+        annotations:
+          summary: "Data was lost{{ with $labels.cluster }} in Pulsar cluster {{ . }}{{ end }}, and no recovery has waited for an operator"
+          runbook: docs/operations.md#ackrecoverydatalost
+      # Only a broker can tell a new gap from an old one.
       - alert: AckRecoveryDataSkipped
         expr: >-
           sum by (instance, pod, namespace, cluster) (
-            ack_recovery_gaps_total > 0
+            ack_recovery_losses_total{ack_recovery_cause=~"skip|unknown_ledger"} > 0
+            and (
+              increase(ack_recovery_losses_total[15m]) > 0
+              or (ack_recovery_losses_total unless last_over_time(ack_recovery_losses_total[1h] offset 15m))
+              or (ack_recovery_losses_total and on (instance) (time() - process_start_time_seconds < 900))
+            )
+            or ack_recovery_gaps_total > 0
             and (
               increase(ack_recovery_gaps_total[15m]) > 0
               or (ack_recovery_gaps_total unless last_over_time(ack_recovery_gaps_total[1h] offset 15m))
               or (ack_recovery_gaps_total and on (instance) (time() - process_start_time_seconds < 900))
             )
+            unless on (instance) ack_recovery_losses_total
           )
         labels:
           severity: warning
@@ -92,12 +139,14 @@ groups:
           summary: "A log on {{ or $labels.pod $labels.instance }}{{ with $labels.cluster }} in Pulsar cluster {{ . }}{{ end }} could not be trimmed for {{ $value | humanizeDuration }}"
           runbook: docs/operations.md#ackrecoverylognottrimmed
       - alert: AckRecoveryHangingTransactions
-        expr: max by (instance, pod, namespace, cluster) (ack_recovery_hanging_transactions) > 0
+        expr: >-
+          max by (namespace, cluster) (ack_recovery_hanging_transactions) > 0
+          unless on (namespace, cluster) ack_recovery_recoveries{ack_recovery_phase="stopped"} > 0
         for: 5m
         labels:
           severity: critical
         annotations:
-          summary: "{{ $value }} transactions hang on {{ or $labels.pod $labels.instance }}{{ with $labels.cluster }} in Pulsar cluster {{ . }}{{ end }}; consumers may get nothing"
+          summary: "At least {{ $value }} transactions hang{{ with $labels.cluster }} in Pulsar cluster {{ . }}{{ end }}; consumers may get nothing"
           runbook: docs/operations.md#ackrecoveryhangingtransactions
 
       - alert: AckRecoveryTopicHeldBack

@@ -62,6 +62,13 @@ final class InstallationCheck {
         FolderCheck folders = new FolderCheck(file, (status, message) -> print(out, status, message));
         load(file, out).ifPresent(conf -> {
             print(out, "ok", "Read " + Path.of(file).normalize() + " as user " + FolderCheck.USER);
+            if (FolderCheck.USER.equals("root")) {
+                print(
+                        out,
+                        "warning",
+                        "The broker's rights were not examined, because root can read and write everything."
+                                + " Unless the broker runs as root, repeat this with sudo -u BROKER_USER");
+            }
             if (folders.checkTemporaryFolder()) {
                 new InstallationCheck(conf, folders, out).run();
             }

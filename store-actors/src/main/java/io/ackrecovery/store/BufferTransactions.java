@@ -31,6 +31,7 @@ public final class BufferTransactions implements RecordHandler<MessageRecord> {
     private final Map<TxnId, LogPosition> open = new LinkedHashMap<>();
     private final Map<TxnId, LogPosition> aborted = new LinkedHashMap<>();
     private final List<LogGap> gaps = new ArrayList<>();
+    private final MessageRecordReader reader = new MessageRecordReader();
     private boolean found;
     private long advances;
 
@@ -47,7 +48,6 @@ public final class BufferTransactions implements RecordHandler<MessageRecord> {
 
     @Override
     public Decoder<MessageRecord> decoder() {
-        MessageRecordReader reader = new MessageRecordReader();
         return entry -> reader.read(entry, ignoresKafka.getAsBoolean());
     }
 
@@ -95,6 +95,11 @@ public final class BufferTransactions implements RecordHandler<MessageRecord> {
     /** Whether any message or marker belonged to a transaction. */
     public boolean foundAny() {
         return found;
+    }
+
+    /** Whether an entry had no readable metadata. It counts as a plain message, but may be one of a transaction. */
+    public boolean hasMetUnreadable() {
+        return reader.hasMetUnreadable();
     }
 
     /** How often the oldest open transaction has ended, which lets consumers read further. */

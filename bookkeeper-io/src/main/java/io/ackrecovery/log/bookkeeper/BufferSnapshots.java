@@ -9,6 +9,7 @@ import io.ackrecovery.log.bookkeeper.SnapshotDamage.Part;
 import io.ackrecovery.log.bookkeeper.SnapshotDecoder.Snapshot;
 import io.ackrecovery.log.bookkeeper.SnapshotTopics.Content;
 import io.ackrecovery.log.bookkeeper.SnapshotTopics.Partitioning;
+import io.ackrecovery.log.internal.PartitionedSegments;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Listing;
 import java.util.Comparator;
@@ -140,9 +141,8 @@ public final class BufferSnapshots {
                 .exceptionally(unavailable -> false)
                 .thenCompose(unusable -> unusable
                         ? CompletableFuture.failedFuture(new LogUnavailable(
-                                "Pulsar cannot load a segmented snapshot, because " + segments + " is partitioned:"
-                                        + " load the topic with pulsar-admin ack-recovery skip --snapshot",
-                                null))
+                                "Pulsar cannot load a segmented snapshot, because " + segments + " is partitioned",
+                                new PartitionedSegments()))
                         : completedFuture(null));
     }
 

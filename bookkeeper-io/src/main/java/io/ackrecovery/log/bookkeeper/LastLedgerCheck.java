@@ -139,10 +139,7 @@ record LastLedgerCheck(
                 return CompletableFuture.failedFuture(new LogUnavailable(
                         "log " + log + ": cannot open ledger " + ledger.id() + ": it has no metadata, and bookies "
                                 + copies.keySet()
-                                + " did not answer whether they have entries of it; start these bookies, but follow"
-                                + " docs/lost-disk.md if a disk is empty. If their ids will never be used"
-                                + " again, decommission them. Only after a repair, use bookkeeper shell cookie_delete:"
-                                + " docs/lost-disk.md#after-a-repair",
+                                + " did not answer whether they have entries of it",
                         lost.getCause()));
             }
             LOG.warn(

@@ -22,6 +22,7 @@ public final class BookieDisk implements AutoCloseable {
     private final OrderedExecutor readThreads;
     private final Set<Entry> corrupt = ConcurrentHashMap.newKeySet();
     private final Set<Entry> unreadable = ConcurrentHashMap.newKeySet();
+    private final Set<Entry> absent = ConcurrentHashMap.newKeySet();
     private final Set<Long> forgotten = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Void> healed = new CompletableFuture<>();
 
@@ -55,6 +56,11 @@ public final class BookieDisk implements AutoCloseable {
         forgotten.add(ledger);
     }
 
+    /** The bookie answers that it does not have this entry. */
+    public void forget(long ledger, long entry) {
+        absent.add(new Entry(ledger, entry));
+    }
+
     public Executor readThreadOf(long ledger) {
         return readThreads.chooseThread(ledger);
     }
@@ -71,6 +77,9 @@ public final class BookieDisk implements AutoCloseable {
         Entry entry = new Entry((Long) arguments[0], (Long) arguments[1]);
         if (forgotten.contains(entry.ledger())) {
             throw new Bookie.NoLedgerException(entry.ledger());
+        }
+        if (absent.contains(entry)) {
+            throw new Bookie.NoEntryException(entry.ledger(), entry.id());
         }
         if (unreadable.contains(entry)) {
             throw new IOException("bad sector at " + entry);

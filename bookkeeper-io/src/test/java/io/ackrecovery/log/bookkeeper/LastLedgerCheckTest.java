@@ -68,7 +68,7 @@ class LastLedgerCheckTest {
     }
 
     @Test
-    void namesTheCookiesOfBookiesThatDoNotAnswer() throws Exception {
+    void namesTheBookiesThatDoNotAnswerAndAdvisesNothing() throws Exception {
         logs.writer("retired");
         long empty = StoredMetadata.listed(logs.factory.getMetaStore(), "retired")
                 .join()
@@ -80,7 +80,8 @@ class LastLedgerCheckTest {
             logs.bookKeeper.stopBookie(bookie);
         }
         try {
-            assertThatThrownBy(() -> check(logs.client, "retired")).hasMessageContaining("cookie_delete");
+            assertThatThrownBy(() -> check(logs.client, "retired"))
+                    .hasMessageEndingWith("did not answer whether they have entries of it");
         } finally {
             logs.bookKeeper.startAllBookies();
         }

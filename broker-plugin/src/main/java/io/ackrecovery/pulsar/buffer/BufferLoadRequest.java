@@ -23,8 +23,10 @@ import io.ackrecovery.store.BufferTransactions;
 import io.ackrecovery.store.LogRecovery;
 import io.ackrecovery.store.TransactionRecovery;
 import io.ackrecovery.store.record.TxnId;
+import io.ackrecovery.store.replay.LogReplay;
 import io.ackrecovery.supervisor.policy.AttemptGivenUp;
 import io.ackrecovery.supervisor.policy.Causes;
+import io.ackrecovery.supervisor.status.Gap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -277,6 +279,11 @@ final class BufferLoadRequest implements LoadRequest {
     @Override
     public void failed(Throwable failure) {
         recovery.fail(failure);
+    }
+
+    @Override
+    public List<Gap> earlierGaps() {
+        return recovery.losses().listedGaps().stream().map(LogReplay::describe).toList();
     }
 
     @Override

@@ -1,12 +1,19 @@
 package io.ackrecovery.pulsar.buffer;
 
+import io.ackrecovery.log.LogException;
+import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.guard.Guard;
 import io.ackrecovery.pulsar.guard.IgnoredAbort;
 import io.ackrecovery.pulsar.guard.LateMessage;
 import io.ackrecovery.pulsar.topics.GivenUpEntries;
+import io.ackrecovery.pulsar.topics.LostEntries;
 import io.ackrecovery.pulsar.topics.SkippedSnapshots;
+import io.ackrecovery.supervisor.status.GapTimes;
 import io.netty.buffer.ByteBuf;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -30,6 +37,7 @@ final class GuardedBuffer extends SupervisedTransactionBuffer implements Skipped
     private final Optional<LateMessage> lateMessage;
     private final Leftovers leftovers;
     private final TopicLosses losses;
+    private final AbortedTxnProcessor processor;
 
     /** @param processor {@code recovery}, or a {@link RecoveryChoice} */
     GuardedBuffer(
@@ -39,6 +47,7 @@ final class GuardedBuffer extends SupervisedTransactionBuffer implements Skipped
             SnapshotType type,
             Set<Guard> guards) {
         super(topic, processor, type);
+        this.processor = processor;
         losses = recovery.losses();
         snapshotSkipped = recovery.snapshotSkipped;
         leftovers = new Leftovers(topic, this);
@@ -72,6 +81,38 @@ final class GuardedBuffer extends SupervisedTransactionBuffer implements Skipped
     @Override
     public List<Long> missingLedgers() {
         return losses.missing();
+    }
+
+    @Override
+    public Map<Long, GapTimes> missingTimes() {
+        return losses.missingTimes();
+    }
+
+    @Override
+    public CompletableFuture<Optional<LostEntries>> lostAt(LogPosition entry) {
+        return losses.search().at(entry);
+    }
+
+    @Override
+    public CompletableFuture<BitSet> lostBefore(LogException failure) {
+        return losses.search().before(failure);
+    }
+
+    @Override
+    public CompletableFuture<Void> giveUp(LostEntries lost) {
+        return CompletableFuture.completedFuture(lost.failure().gap().first().ledgerId())
+                .thenComposeAsync(this::passWithSnapshot, Stages.BLOCKING)
+                .thenCompose(passed -> losses.giveUp(lost));
+    }
+
+    /** Under the lock with which Pulsar orders its own snapshots. A topic without a snapshot is not replayed. */
+    private synchronized CompletableFuture<Void> passWithSnapshot(long ledger) {
+        if (checkIfNoSnapshot() || (checkIfReady() && losses.isBeforeSnapshot(ledger))) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return checkIfReady()
+                ? processor.takeAbortedTxnsSnapshot(super.getMaxReadPosition())
+                : CompletableFuture.failedFuture(new IllegalStateException("the topic is being loaded or closed"));
     }
 
     /** The broker asks this before it looks for the topic's last message. */

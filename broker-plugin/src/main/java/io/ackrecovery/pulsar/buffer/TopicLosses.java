@@ -16,8 +16,11 @@ import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.metadata.OwnNodes;
+import io.ackrecovery.pulsar.topics.LostEntries;
 import io.ackrecovery.pulsar.topics.Topics;
+import io.ackrecovery.supervisor.status.GapTimes;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +54,10 @@ final class TopicLosses {
     private volatile List<Long> lostLedgers = List.of();
 
     private volatile List<Long> missing = List.of();
+    private final Map<Long, GapTimes> missingTimes = new ConcurrentHashMap<>(0);
+
+    /** The ledger in which the snapshot of this load lies. */
+    private volatile long snapshotLedger = Long.MIN_VALUE;
 
     /**
      * Call this in the constructor of the topic.
@@ -110,6 +117,11 @@ final class TopicLosses {
      */
     void onSnapshotRead(Position position, AbortedTxnProcessor processor) {
         lostLedgers = SnapshotGaps.of(topic, position, StockInternals.abortMarkers(processor));
+        snapshotLedger = position.getLedgerId();
+    }
+
+    boolean isBeforeSnapshot(long ledger) {
+        return ledger < snapshotLedger;
     }
 
     /**
@@ -139,6 +151,26 @@ final class TopicLosses {
     /** The ledgers that the replay has reported as missing. */
     List<Long> missing() {
         return missing;
+    }
+
+    Map<Long, GapTimes> missingTimes() {
+        return missingTimes;
+    }
+
+    /** One for each ledger that the topic still lists with entries that are given up. */
+    List<LogGap> listedGaps() {
+        return losses.gone().entrySet().stream()
+                .filter(ledger -> ledgers.getLedgersInfo().containsKey(ledger.getKey()))
+                .map(ledger -> new LogGap(
+                        new LogPosition(ledger.getKey(), ledger.getValue().nextSetBit(0)),
+                        new LogPosition(ledger.getKey(), ledger.getValue().length()),
+                        ledger.getValue().cardinality()))
+                .sorted(Comparator.comparing(LogGap::first))
+                .toList();
+    }
+
+    LossSearch search() {
+        return new LossSearch(topic, losses);
     }
 
     Losses current() {
@@ -191,8 +223,29 @@ final class TopicLosses {
         long ledger = skipped.gap().first().ledgerId();
         return gone.isEmpty()
                 ? completedFuture(null)
-                : stored.update(ledgers.getName(), latest -> latest.withGone(ledger, gone))
-                        .thenAccept(changed -> losses = changed);
+                : search().before(skipped).thenCompose(before -> {
+                    gone.or(before);
+                    return storeGone(ledger, gone);
+                });
+    }
+
+    /**
+     * For a topic whose recovery has not stopped. The reload restarts its replicators and the reads of its consumers.
+     * Only a replicator needs the approval: see {@code TopicReaders.wouldStall}.
+     */
+    CompletableFuture<Void> giveUp(LostEntries lost) {
+        return (Topics.hasReplicator(topic) ? search().approve(lost.failure()) : completedFuture(null))
+                .thenCompose(approved -> storeGone(
+                        lost.failure().gap().first().ledgerId(), lost.gone().ids()))
+                .thenRun(() -> Stages.BLOCKING.execute(() -> {
+                    leadReadersOn();
+                    Topics.reload(topic, false);
+                }));
+    }
+
+    private CompletableFuture<Void> storeGone(long ledger, BitSet gone) {
+        return stored.update(ledgers.getName(), latest -> latest.withGone(ledger, gone))
+                .thenAccept(changed -> losses = changed);
     }
 
     private CompletableFuture<Void> store(LogPosition start, List<LogGap> skipped) {

@@ -60,7 +60,8 @@ record TopicReaders(PersistentTopic topic, Losses losses, Set<ManagedCursor> wat
      */
     void acknowledgeInAdvance() {
         readNoAcknowledgedEntries();
-        boolean includesSubscriptions = cursors().noneMatch(cursor -> isReplicator(cursor) || isCompactor(cursor))
+        boolean includesSubscriptions = !Topics.isReplicated(topic)
+                && cursors().noneMatch(TopicReaders::isCompactor)
                 && damagedLedgers()
                                 .flatMap(losses::goneEntries)
                                 .filter(entry -> !losses.isGone(entry.next()))

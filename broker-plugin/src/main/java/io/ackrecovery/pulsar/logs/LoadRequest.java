@@ -5,6 +5,7 @@ import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.store.LogRecovery;
 import io.ackrecovery.store.record.TxnId;
+import io.ackrecovery.supervisor.status.Gap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -93,6 +94,11 @@ public interface LoadRequest {
      * those that are in doubt. Nothing but an operator ends them.
      */
     default List<TxnId> doubtful() {
+        return List.of();
+    }
+
+    /** After the replay, the gaps that the log still has before the replay's beginning. */
+    default List<Gap> earlierGaps() {
         return List.of();
     }
 

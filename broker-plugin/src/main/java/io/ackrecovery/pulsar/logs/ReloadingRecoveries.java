@@ -7,10 +7,12 @@ import io.ackrecovery.supervisor.RecoverySupervisor.Accepted;
 import io.ackrecovery.supervisor.RecoverySupervisor.CommandReply;
 import io.ackrecovery.supervisor.RecoverySupervisor.Rejected;
 import io.ackrecovery.supervisor.permit.PermitUse;
+import io.ackrecovery.supervisor.status.Gap;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import io.ackrecovery.supervisor.status.RecoveryStatus;
 import io.ackrecovery.supervisor.status.SupervisorStatus;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -66,22 +68,22 @@ public record ReloadingRecoveries(
 
     private CompletionStage<RecoveryStatus> withCommands(RecoveryStatus status) {
         if (status.skippable() || status.lastCause() == null || LogKind.of(status.id()) != LogKind.TRANSACTION_BUFFER) {
-            return CompletableFuture.completedStage(withCommands(status, false));
+            return CompletableFuture.completedStage(withCommands(status, working.gapsOf(status), false));
         }
         return ask(status.id(), BrokerLog.TellAwaitsSnapshot::new)
                 .exceptionally(late -> false)
-                .thenApply(awaitsSnapshot -> withCommands(status, awaitsSnapshot));
+                .thenApply(awaitsSnapshot -> withCommands(status, status.gaps(), awaitsSnapshot));
     }
 
     /** A reload creates a new target, so it also continues a recovery that the supervisor cannot. */
-    static RecoveryStatus withCommands(RecoveryStatus status, boolean awaitsSnapshot) {
+    static RecoveryStatus withCommands(RecoveryStatus status, List<Gap> gaps, boolean awaitsSnapshot) {
         boolean needsReload = status.phase() == RecoveryPhase.STOPPED && !status.canRetry();
         return new RecoveryStatus(
                 status.id(),
                 status.phase(),
                 status.attempts(),
                 status.progress(),
-                status.gaps(),
+                gaps,
                 status.lastCause(),
                 status.nextRetryIn(),
                 status.timeLeft(),

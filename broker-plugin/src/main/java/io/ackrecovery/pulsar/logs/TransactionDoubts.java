@@ -4,6 +4,7 @@ import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.operations.advice.Advice;
 import io.ackrecovery.operations.advice.Caution;
+import io.ackrecovery.operations.advice.SkipAdvice;
 import io.ackrecovery.pulsar.topics.SkipEffect;
 import io.ackrecovery.pulsar.topics.SkipNotes;
 import io.ackrecovery.store.internal.CleanUp;
@@ -94,7 +95,9 @@ public record TransactionDoubts(
                 .distinct()
                 .toList();
         List<String> notes = Stream.concat(
-                        preview.notes().stream(), cautions.stream().map(LossPreview.Caution::note))
+                        preview.notes().stream(),
+                        Stream.concat(
+                                cautions.stream().map(LossPreview.Caution::note), Stream.of(SkipAdvice.KEEP_INPUTS)))
                 .distinct()
                 .toList();
         return new LossPreview(
@@ -119,6 +122,7 @@ public record TransactionDoubts(
         if (kind == LogKind.COORDINATOR) {
             notes.add(COORDINATOR);
         }
+        notes.add(SkipAdvice.KEEP_INPUTS);
         return notes;
     }
 

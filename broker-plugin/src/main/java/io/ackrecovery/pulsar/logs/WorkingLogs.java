@@ -59,6 +59,13 @@ public final class WorkingLogs {
                 .collect(Collectors.toSet());
     }
 
+    /** Once a snapshot has passed the gaps of a topic, its replay is complete, but its messages are not. */
+    List<Gap> gapsOf(RecoveryStatus status) {
+        Working working =
+                status.phase() == RecoveryPhase.RECOVERED && status.gaps().isEmpty() ? logs.get(status.id()) : null;
+        return working == null ? status.gaps() : working.load().earlierGaps();
+    }
+
     /** Call this periodically. */
     public void endGivenUp() {
         logs.values().forEach(working -> working.load().endGivenUp());

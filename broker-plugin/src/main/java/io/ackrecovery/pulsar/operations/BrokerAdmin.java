@@ -7,6 +7,7 @@ import io.ackrecovery.admin.diagnose.Diagnoses;
 import io.ackrecovery.admin.hanging.HangingTransactions;
 import io.ackrecovery.admin.history.StoredHistory;
 import io.ackrecovery.admin.http.AdminServlet;
+import io.ackrecovery.admin.internal.LossMetric;
 import io.ackrecovery.admin.internal.Repairs;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.pulsar.brokers.BrokerDirectory;
@@ -18,8 +19,10 @@ import io.ackrecovery.pulsar.operations.diagnose.BrokerDiagnoses;
 import io.ackrecovery.pulsar.operations.diagnose.TopicWatch;
 import io.ackrecovery.pulsar.operations.diagnose.UnfinishedRecoveries;
 import io.ackrecovery.pulsar.operations.hanging.BrokerTransactions;
-import io.ackrecovery.pulsar.operations.history.AutomaticSkips;
 import io.ackrecovery.pulsar.operations.history.BrokerHistory;
+import io.ackrecovery.pulsar.operations.history.GapTimeSearches;
+import io.ackrecovery.pulsar.operations.history.MissingLedgerRecords;
+import io.ackrecovery.pulsar.operations.history.SkipRecords;
 import io.ackrecovery.pulsar.operations.repair.BrokerRepairs;
 import io.ackrecovery.pulsar.runtime.BrokerSettings;
 import io.ackrecovery.pulsar.runtime.LogOwners;
@@ -65,7 +68,9 @@ final class BrokerAdmin {
     private final RecoveryFeed feed = new RecoveryFeed();
     private final LossBook losses = new LossBook();
     private final LastSteps lastSteps = new LastSteps();
-    private final AutomaticSkips automaticSkips = new AutomaticSkips();
+    private final LossMetric lossMetric = new LossMetric();
+    private final SkipRecords skips = new SkipRecords(losses, lossMetric);
+    private final MissingLedgerRecords missingLedgers = new MissingLedgerRecords(lossMetric);
     private final UnfinishedRecoveries unfinished;
     private final LastSkip lastSkip;
 
@@ -77,7 +82,7 @@ final class BrokerAdmin {
     }
 
     RecoveryObserver observer() {
-        return RecoveryObserver.all(lastSkip, losses, automaticSkips, unfinished, feed);
+        return RecoveryObserver.all(lastSkip, losses, skips, missingLedgers, unfinished, feed);
     }
 
     /** Also answers the other nodes of the cluster, and checks for hanging transactions until the system ends. */
@@ -93,18 +98,13 @@ final class BrokerAdmin {
         watchLastSteps(replay);
         Hanging hanging =
                 tools.start(Tool.HANGING, () -> startHanging(replay, link)).orElseGet(() -> withoutHanging(replay));
-        AdminContext node = node(
-                replay,
-                new TimedPreviews(
-                        hanging.previews(),
-                        losses,
-                        broker,
-                        clock,
-                        settings.admin().answerTimeout()));
-        StoredHistory history =
-                new BrokerHistory(broker, hanging.routes(), settings.admin().answerTimeout());
+        AdminContext node = node(replay, new TimedPreviews(hanging.previews(), losses, broker, times(replay)));
+        BrokerHistory history = new BrokerHistory(
+                broker, hanging.routes(), skips, lossMetric, settings.admin().answerTimeout());
         replay.history().storeIn(history);
-        automaticSkips.start(node);
+        lossMetric.register(replay.meters());
+        skips.start(node);
+        missingLedgers.start(history, times(replay));
         Optional<TopicWatch> watch = tools.start(Tool.TOPIC_WATCH, () -> startWatch(replay));
         return new AdminServlet(
                 settings.admin(),
@@ -117,6 +117,13 @@ final class BrokerAdmin {
                         new LazyTool<>(tools, Tool.REPAIR, () -> startRepairs(replay, node, hanging, history)))),
                 API_BASE,
                 request -> BrokerCaller.of(broker, settings.access(), request));
+    }
+
+    private GapTimeSearches times(Replay replay) {
+        return new GapTimeSearches(
+                replay.broker(),
+                clock,
+                replay.settings().admin().answerTimeout().dividedBy(3));
     }
 
     private void watchLastSteps(Replay replay) {
@@ -204,7 +211,8 @@ final class BrokerAdmin {
                 hanging.routes()::report,
                 lastSkip::at,
                 clock,
-                watch.orElseThrow(() -> tools.refusal(Tool.TOPIC_WATCH)));
+                watch.orElseThrow(() -> tools.refusal(Tool.TOPIC_WATCH)),
+                times(replay));
         atEnd(replay, diagnoses::close);
         return diagnoses;
     }

@@ -4,6 +4,7 @@ import io.ackrecovery.admin.brokers.Brokers;
 import io.ackrecovery.admin.diagnose.Diagnoses;
 import io.ackrecovery.admin.diagnose.Diagnosis;
 import io.ackrecovery.admin.recoveries.Caller;
+import io.ackrecovery.admin.recoveries.TopicLoss;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -40,5 +41,10 @@ record LazyDiagnoses(LazyTool<Diagnoses> tool) implements Diagnoses {
     @Override
     public CompletionStage<?> brokerFacts(boolean onlyCoordinators) {
         return tool.call(started -> started.brokerFacts(onlyCoordinators));
+    }
+
+    @Override
+    public CompletionStage<List<TopicLoss>> losses(String topic) {
+        return tool.call(started -> started.losses(topic));
     }
 }

@@ -3,15 +3,15 @@ package io.ackrecovery.pulsar.operations;
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.log.bookkeeper.StoredMetadata;
-import io.ackrecovery.operations.account.GapTimeSearch;
+import io.ackrecovery.pulsar.operations.history.GapTimeSearches;
+import io.ackrecovery.pulsar.topics.GivenUpEntries;
+import io.ackrecovery.pulsar.topics.Topics;
 import io.ackrecovery.store.preview.LossBook;
 import io.ackrecovery.supervisor.status.Gap;
 import io.ackrecovery.supervisor.status.GapTimes;
 import io.ackrecovery.supervisor.status.LossPreview;
 import io.ackrecovery.supervisor.status.LossPreviews;
-import java.time.Duration;
-import java.time.InstantSource;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -19,11 +19,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeoutException;
-import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
-import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
 import org.apache.pulsar.broker.PulsarService;
-import org.apache.pulsar.broker.ServiceConfiguration;
+import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 
 /** Adds the times of gaps to the previews of a broker. Reads only when a preview asks. Thread-safe. */
 final class TimedPreviews implements LossPreviews {
@@ -39,19 +36,16 @@ final class TimedPreviews implements LossPreviews {
     private final LossPreviews previews;
     private final LossBook losses;
     private final PulsarService broker;
-    private final InstantSource clock;
-    private final Duration round;
+    private final GapTimeSearches times;
 
     /** By log. Each new search removes those whose gap {@link #losses} no longer has. */
     private final Map<String, Search> searches = new ConcurrentHashMap<>();
 
-    TimedPreviews(
-            LossPreviews previews, LossBook losses, PulsarService broker, InstantSource clock, Duration answerTimeout) {
+    TimedPreviews(LossPreviews previews, LossBook losses, PulsarService broker, GapTimeSearches times) {
         this.previews = previews;
         this.losses = losses;
         this.broker = broker;
-        this.clock = clock;
-        round = answerTimeout.dividedBy(3);
+        this.times = times;
     }
 
     /** Requests share a running search. */
@@ -91,27 +85,18 @@ final class TimedPreviews implements LossPreviews {
                 .filter(position -> position.isAfter(gap.resumeAt()))
                 .max(Comparator.naturalOrder())
                 .orElse(gap.resumeAt());
-        return Stages.withTimeout(round, Stages.call(this::open), TimeoutException::new)
-                .thenCompose(search -> search.find(id, gap.first(), resumeAt))
-                .exceptionally(unreadable -> GapTimes.UNKNOWN);
+        return firstGivenUp(id, gap.first()).thenCompose(first -> times.find(id, first, resumeAt));
     }
 
-    /** Without the policies of the topic, whose lookup would load system topics. */
-    private CompletableFuture<GapTimeSearch> open() {
-        if (!(broker.getDefaultManagedLedgerFactory() instanceof ManagedLedgerFactoryImpl factory)) {
-            return CompletableFuture.failedFuture(new IllegalStateException("the logs are not stored in BookKeeper"));
-        }
-        ServiceConfiguration conf = broker.getConfiguration();
-        ManagedLedgerConfig config = new ManagedLedgerConfig()
-                .setPassword(conf.getManagedLedgerPassword())
-                .setDigestType(conf.getManagedLedgerDigestType());
-        return factory.getBookKeeper()
-                .thenApply(client -> new GapTimeSearch(
-                        new StoredMetadata(factory.getMetaStore(), client, config),
-                        broker.getManagedLedgerStorage().getStorageClasses().size() == 1,
-                        conf.getBrokerEntryPayloadProcessors().isEmpty(),
-                        clock,
-                        round));
+    /** The skip in a topic can give up entries before its gap. */
+    private CompletableFuture<LogPosition> firstGivenUp(String id, LogPosition first) {
+        return Topics.ofRecovery(broker.getBrokerService(), id)
+                .map(PersistentTopic::getTransactionBuffer)
+                .filter(GivenUpEntries.class::isInstance)
+                .flatMap(buffer -> losses.failure(id).map(((GivenUpEntries) buffer)::lostBefore))
+                .orElseGet(() -> CompletableFuture.completedFuture(new BitSet()))
+                .thenApply(earlier ->
+                        earlier.isEmpty() ? first : new LogPosition(first.ledgerId(), earlier.nextSetBit(0)));
     }
 
     @Override

@@ -60,7 +60,8 @@ public enum SkipEffect {
 
     /**
      * The ids of the entries that readers pass, in the ledger of the failure's gap. A deleted ledger has also lost the
-     * entries before the snapshot, where the gap of a replay begins.
+     * entries before the snapshot, where the gap of a replay begins. For any other ledger, only its bookies can say that:
+     * see {@link GivenUpEntries#lostBefore}.
      */
     public BitSet gone(LogException failure) {
         LogGap gap = failure.gap();
@@ -94,12 +95,16 @@ public enum SkipEffect {
         return skips.covers(gap) && !stored.covers(gap) ? gone(failure) : new BitSet();
     }
 
+    public String reason() {
+        return reason;
+    }
+
     public boolean isProven() {
         return this == LEDGER_DELETED || this == NO_COPY;
     }
 
     /** What a preview says about the topic's consumers. */
-    public Note note(boolean isReplicated) {
+    public Note note(boolean isReplicated, boolean hasShadow) {
         if (!isProven()) {
             return new Note(
                     reason + ", so a skip does not move consumers past them. If consumers stop there, diagnose the"
@@ -114,7 +119,9 @@ public enum SkipEffect {
         }
         return new Note(
                 reason + ", so after a skip consumers go on without "
-                        + (this == LEDGER_DELETED ? "its messages" : "their messages") + ", even if the data returns.",
+                        + (this == LEDGER_DELETED ? "its messages" : "the messages of this ledger that no bookie has")
+                        + ", even if the data returns."
+                        + (hasShadow ? " Each shadow topic needs its own skip: diagnose it." : ""),
                 true);
     }
 

@@ -42,7 +42,7 @@ class ReloadingRecoveriesTest {
                 supervisorRetries,
                 false);
 
-        assertThat(ReloadingRecoveries.withCommands(supervised, awaitsSnapshot))
+        assertThat(ReloadingRecoveries.withCommands(supervised, supervised.gaps(), awaitsSnapshot))
                 .extracting(RecoveryStatus::canRetry, RecoveryStatus::canSkip)
                 .containsExactly(canRetry, canSkip);
     }

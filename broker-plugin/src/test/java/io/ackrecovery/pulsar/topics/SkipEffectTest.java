@@ -83,7 +83,7 @@ class SkipEffectTest {
         "OFFLOADED,      false, false, tiered storage"
     })
     void theNoteSaysWhichCaseApplies(SkipEffect effect, boolean isReplicated, boolean goOn, String text) {
-        SkipEffect.Note note = effect.note(isReplicated);
+        SkipEffect.Note note = effect.note(isReplicated, false);
 
         assertThat(note.consumersGoOn()).isEqualTo(goOn);
         assertThat(note.text()).contains(text);

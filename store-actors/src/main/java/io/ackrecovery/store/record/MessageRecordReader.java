@@ -20,6 +20,12 @@ public final class MessageRecordReader {
     private static final long UNSET = -1;
 
     private final WireReader in = new WireReader();
+    private boolean hasMetUnreadable;
+
+    /** Whether {@link #read} has met an entry without readable metadata, such as one that a payload processor has changed. */
+    public boolean hasMetUnreadable() {
+        return hasMetUnreadable;
+    }
 
     /** Like the broker, treats an entry without readable metadata as a message that belongs to no transaction. */
     public MessageRecord read(LogEntry entry) {
@@ -34,6 +40,7 @@ public final class MessageRecordReader {
         try {
             return readMetadata(entry, ignoresKafka);
         } catch (MalformedRecord unreadable) {
+            hasMetUnreadable = true;
             return new MessageRecord(entry.position(), null, Kind.MESSAGE);
         } finally {
             in.release();

@@ -25,11 +25,7 @@ final class Gaps {
             }
         }
         for (long ledger : replay.slot().log().missingLedgers()) {
-            reportOnce(
-                    setup,
-                    replay,
-                    attempt,
-                    new Gap("missing last ledger " + ledger + ", which may be lost", Gap.UNKNOWN));
+            reportOnce(setup, replay, attempt, LogReplay.describeMissing(ledger));
         }
     }
 

@@ -6,7 +6,10 @@ import io.ackrecovery.log.PendingAckLogs;
 import io.ackrecovery.supervisor.RecoveryCommand;
 import io.ackrecovery.supervisor.RecoveryReport;
 import io.ackrecovery.supervisor.status.Gap;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.BehaviorInterceptor;
@@ -23,6 +26,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * ReplayTargetFailed} or {@link ReplayTargetBusy}, and violations of the log's contract as other exceptions.
  */
 public final class LogReplay {
+
+    private static final String MISSING = "missing last ledger %s, which may be lost";
+    private static final Pattern MISSING_LEDGER = Pattern.compile(MISSING.formatted("(\\d{1,18})"));
 
     private LogReplay() {}
 
@@ -62,6 +68,16 @@ public final class LogReplay {
                 : "ledger " + gap.first().ledgerId() + " from entry "
                         + gap.first().entryId();
         return new Gap(where, gap.entries());
+    }
+
+    static Gap describeMissing(long ledger) {
+        return new Gap(MISSING.formatted(ledger), Gap.UNKNOWN);
+    }
+
+    /** The ledger, if the gap is a last one without which the log was opened. */
+    public static OptionalLong missingLedger(Gap gap) {
+        Matcher missing = MISSING_LEDGER.matcher(gap.where());
+        return missing.matches() ? OptionalLong.of(Long.parseLong(missing.group(1))) : OptionalLong.empty();
     }
 
     /**

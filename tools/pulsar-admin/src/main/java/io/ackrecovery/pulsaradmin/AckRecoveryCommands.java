@@ -138,7 +138,7 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
                         AckRecoveryCommands::retry),
                 new Command(
                         "skip",
-                        "Shows what a stopped recovery has lost and, with --yes, continues without it",
+                        "Shows what a stopped recovery or a topic has lost and, with --yes, continues without it",
                         parameters(
                                 flag("Skip the lost data permanently", YES),
                                 flag("Skip in every stopped recovery of the --kind", ALL_STOPPED),
@@ -171,7 +171,7 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
                                 new Repair(recoveries.api(), output).run(options, isSet(options, YES))),
                 new Command(
                         "history",
-                        "Shows the stored skips, repairs and ended transactions of all brokers, the latest first",
+                        "Shows the stored skips, losses, repairs and ended transactions of all brokers, the latest first",
                         List.of(
                                 option("Only this topic or partitioned topic", TOPIC, "-t"),
                                 option("Only this namespace, TENANT/NAMESPACE", NAMESPACE, "-n"),
@@ -417,7 +417,16 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
             new SkipUnavailable(recoveries, out, RecoveryFilter.of(options), kind).run(isSet(options, YES));
             return;
         }
-        List<JsonNode> stopped = recoveries.findStopped(RecoveryFilter.of(options), kind);
+        List<JsonNode> stopped;
+        try {
+            stopped = recoveries.findStopped(RecoveryFilter.of(options), kind);
+        } catch (StoppedRecoveries.NoneStopped none) {
+            if (!none.namesTopic) {
+                throw none;
+            }
+            new SkipInTopic(recoveries, out, RecoveryFilter.of(options).topic()).run(isSet(options, YES), none);
+            return;
+        }
         if (stopped.size() > 1) {
             throw refusal(stopped.size()
                     + " stopped recoveries match; select one with --topic, and --subscription or --kind");
@@ -433,7 +442,7 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
         SkipText text = new SkipText(out, recovery, preview);
         if (isSet(options, YES)) {
             recoveries.skip(recovery, preview);
-            text.printResult();
+            text.printResult(SkipResult.await(recoveries, recovery, preview));
         } else {
             text.printPreview(recoveries.confirmation());
         }

@@ -5,7 +5,7 @@ import java.io.PrintStream;
 import java.util.regex.Pattern;
 
 /**
- * Says where {@code audit} and {@code inspect} are, once a command's text has named one of them. An installation from
+ * Says where {@code audit} and {@code inspect} are, once a command's text has asked for one of them. An installation from
  * the broker archive lacks both. It looks at the printed text, because most steps come from brokers, of any release.
  */
 final class FullReleaseNote {
@@ -13,8 +13,8 @@ final class FullReleaseNote {
     private static final String TEXT =
             "audit and inspect are in the full release, ack-recovery-VERSION.tar.gz, not in the broker archive.";
 
-    /** Not as a part of a path or of a longer name. */
-    private static final Pattern COMMAND = Pattern.compile("(?<![^\\s'])(audit|inspect)(?=[.,;:']?(\\s|$))");
+    /** Only with its program, or an option. Most answers mention audit, among the things that they have not checked. */
+    private static final Pattern COMMAND = Pattern.compile("ack-recovery (audit|inspect)\\b|\\b(audit|inspect) --");
 
     private boolean isNeeded;
 

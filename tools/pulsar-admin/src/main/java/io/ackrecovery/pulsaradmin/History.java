@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pulsar.client.admin.PulsarAdminException;
 
-/** Prints the stored records of skips, repairs and ended transactions, the latest first. */
+/** Prints the stored records of skips, losses, repairs and ended transactions, the latest first. */
 record History(BrokerApi api, Output out) {
 
     private static final String UNKNOWN = "an unknown time";
@@ -22,14 +22,17 @@ record History(BrokerApi api, Output out) {
         out.document(history);
         List<JsonNode> records = Output.elements(history.path("events"));
         records.forEach(this::print);
+        List<String> dropped = Output.texts(history.path("dropped"));
+        dropped.forEach(out::note);
         List<String> problems = Output.texts(history.path("problems"));
         if (!problems.isEmpty()) {
             throw AckRecoveryCommands.refusal(Stream.concat(Stream.of("The history is incomplete."), problems.stream())
                     .toArray(String[]::new));
         }
         if (records.isEmpty()) {
-            out.note("No skip, repair or ended transaction is on record" + (filter.isEmpty() ? "" : " for this name")
-                    + ". Brokers of 2.0.0 and earlier have stored none.");
+            out.note("No skip, loss, repair or ended transaction is "
+                    + (dropped.isEmpty() ? "on record" : "among the records that are kept")
+                    + (filter.isEmpty() ? "." : " for this name."));
         }
     }
 

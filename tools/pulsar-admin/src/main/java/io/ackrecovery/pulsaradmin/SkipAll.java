@@ -71,10 +71,11 @@ record SkipAll(Recoveries recoveries, Output out, String kind, boolean confirmed
         if (confirmed) {
             recoveries.skip(recovery, preview);
         }
+        SkipResult result = confirmed ? SkipResult.await(recoveries, recovery, preview) : SkipResult.NOT_KNOWN;
         SkipText text = new SkipText(out, recovery, preview);
         synchronized (out) {
             if (confirmed) {
-                text.printResult();
+                text.printResult(result);
             } else {
                 text.printPreview(recoveries.confirmation());
             }

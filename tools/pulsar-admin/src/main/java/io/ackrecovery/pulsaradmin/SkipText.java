@@ -21,7 +21,18 @@ record SkipText(Output out, JsonNode recovery, JsonNode preview) {
         Output.texts(preview.path("notes")).stream()
                 .skip(isIncomplete() ? 1 : 0)
                 .forEach(note -> out.wrap("  ", note));
-        out.wrap("  ", "After a skip, Pulsar can trim the inputs of lost results. diagnose prints how to keep them.");
+        printConfirmation(confirmation);
+    }
+
+    void printPreviewInTopic() {
+        out.note("Consumers of " + Output.shortName(recovery) + " stop at lost entries.");
+        out.wrap("  ", "Cause: " + preview.path("lastCause").asText());
+        out.wrap("  ", "A skip leaves out " + gap() + ".");
+        Output.texts(preview.path("notes")).forEach(note -> out.wrap("  ", note));
+        printConfirmation("--yes");
+    }
+
+    private void printConfirmation(String confirmation) {
         out.wrap(
                 "  ",
                 "Nothing was skipped. Repeat the command with " + confirmation
@@ -29,9 +40,36 @@ record SkipText(Output out, JsonNode recovery, JsonNode preview) {
         out.wrap("  ", "More: docs/operations.md#restore-or-skip-lost-data");
     }
 
-    void printResult() {
+    void printResultInTopic() {
+        out.note("The topic continues without this data.");
+        out.wrap("  ", "Skipped " + gap() + ", in " + Output.shortName(recovery) + ".");
+        out.wrap("  ", preview.at("/times/text").asText());
+        lastingCautions().forEach(caution -> out.wrap("  ", caution));
+        out.wrap("  ", "Diagnose again: each further ledger with a loss needs its own skip.");
+        out.wrap("  ", "More: docs/operations.md#3-confirm");
+    }
+
+    private List<String> lastingCautions() {
+        return Paragraph.of(preview).stream()
+                .filter(Paragraph::lasts)
+                .map(Paragraph::text)
+                .toList();
+    }
+
+    void printResult(SkipResult result) {
+        if (result == SkipResult.NOT_NEEDED) {
+            out.note(
+                    "Nothing was skipped: the recovery of " + Output.name(recovery) + " has read this data after all.");
+            return;
+        }
         out.note("The recovery continues without this data.");
-        out.wrap("  ", "Skipped " + gap() + ", in the log of " + Output.name(recovery) + ".");
+        String where = gap() + ", in the log of " + Output.name(recovery);
+        out.wrap(
+                "  ",
+                result == SkipResult.SKIPPED
+                        ? "Skipped " + where + "."
+                        : "Its replay skips " + where
+                                + ", unless that can be read again. history then has the result.");
         if (preview.hasNonNull("times")) {
             out.wrap("  ", preview.at("/times/text").asText());
         }
@@ -42,10 +80,7 @@ record SkipText(Output out, JsonNode recovery, JsonNode preview) {
             // The printed commands have --yes, and after the skip there is no preview.
             printTransactions();
         }
-        List<String> lasting = Paragraph.of(preview).stream()
-                .filter(Paragraph::lasts)
-                .map(Paragraph::text)
-                .toList();
+        List<String> lasting = lastingCautions();
         lasting.forEach(caution -> out.wrap("  ", caution));
         if (isCoordinator() && lasting.isEmpty()) {
             out.wrap("  ", Cautions.NOT_KNOWN);

@@ -51,7 +51,7 @@ record SkipUnavailable(Recoveries recoveries, Output out, RecoveryFilter filter,
                             "Nothing was skipped, because the recovery now fails at other data; diagnose its topic");
                 }
                 recoveries.skip(recovery, preview);
-                new SkipText(out, recovery, shown).printResult();
+                new SkipText(out, recovery, shown).printResult(SkipResult.await(recoveries, recovery, shown));
                 return;
             } catch (PulsarAdminException failed) {
                 // A broker accepts a skip only between two attempts.

@@ -24,6 +24,21 @@ record StoppedRecoveries(PulsarAdmin admin, Recoveries recoveries, RecoveryFilte
     /** A broker begins its recoveries shortly after it reports the topic as loaded. */
     private static final int QUIET_POLLS = 20;
 
+    private static final String OF_TOPIC = "transaction_buffer";
+
+    /** All brokers have answered, and none has a recovery that a skip would continue. */
+    static final class NoneStopped extends PulsarAdminException {
+        private static final long serialVersionUID = 1L;
+
+        /** Whether the command also names the messages of a topic. */
+        final boolean namesTopic;
+
+        NoneStopped(String reason, boolean namesTopic) {
+            super(Output.escaped(reason), null, "", 0);
+            this.namesTopic = namesTopic;
+        }
+    }
+
     /** Returns at least one. */
     List<JsonNode> find() throws Exception {
         List<JsonNode> stopped = matching(recoveries.find(filter, "stopped"));
@@ -48,7 +63,12 @@ record StoppedRecoveries(PulsarAdmin admin, Recoveries recoveries, RecoveryFilte
         recoveries.requireComplete("Nothing was skipped, because these brokers may have a recovery that matches:");
 
         if (stopped.isEmpty()) {
-            throw AckRecoveryCommands.refusal("No stopped recovery matches. " + whyNotStopped(loadedBefore) + owner());
+            throw new NoneStopped(
+                    "No stopped recovery matches. " + whyNotStopped(loadedBefore) + owner(),
+                    filter.topic() != null
+                            && filter.subscription() == null
+                            && !isCoordinator()
+                            && kind.orElse(OF_TOPIC).equals(OF_TOPIC));
         }
         return stopped;
     }
@@ -59,7 +79,7 @@ record StoppedRecoveries(PulsarAdmin admin, Recoveries recoveries, RecoveryFilte
             return "The coordinator is not loaded; it loads when a client with transactions connects";
         }
         if (loadedBefore.isEmpty() && filter.topic() != null) {
-            return "No recovery of this topic that matches has stopped at lost data. If its consumers stand at lost messages, diagnose prints how to move them on";
+            return "No recovery of this topic that matches has stopped at lost data; diagnose the topic";
         }
         if (loadedBefore.stream().anyMatch(each -> !isIn("recovered", each))) {
             return "The recovery is still running, perhaps after an earlier skip; diagnose its topic. For a ledger that stays unavailable, add --unavailable";

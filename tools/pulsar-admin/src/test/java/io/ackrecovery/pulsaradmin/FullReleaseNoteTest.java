@@ -14,9 +14,9 @@ class FullReleaseNoteTest {
     @CsvSource(delimiter = '|', textBlock = """
             bin/ack-recovery audit --namespace shop/live      | 1
             To see its transactions, run bin/ack-recovery audit. | 1
-            audit prints the remedy                           | 1
+            audit prints the remedy                           | 0
             Save the entry with inspect --entry.              | 1
-            until both find-hanging and audit                 | 1
+            until both find-hanging and audit                 | 0
             Run bin/ack-recovery check there.                 | 0
             Consumers of shop/live/audit are blocked.         | 0
             Consumers of audit-trail on audit/live/\u00e4 wait. | 0

@@ -9,10 +9,12 @@ import io.ackrecovery.admin.internal.ClusterDiagnosis;
 import io.ackrecovery.admin.internal.OnBehalfOf;
 import io.ackrecovery.admin.recoveries.Caller;
 import io.ackrecovery.admin.recoveries.Refusal;
+import io.ackrecovery.admin.recoveries.TopicLoss;
 import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.operations.hanging.check.RecentSkips;
 import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionLookup;
+import io.ackrecovery.pulsar.operations.history.GapTimeSearches;
 import io.ackrecovery.pulsar.runtime.DiagnoseSettings;
 import io.ackrecovery.pulsar.runtime.HangingSettings;
 import io.ackrecovery.pulsar.topics.SnapshotScans;
@@ -48,6 +50,7 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
     private final Duration heldBackAfter;
     private final InstantSource clock;
     private final LocalFacts local;
+    private final TopicSkips skips;
     private final LocalSummary summary;
     private final LocalStorage storage;
     private final StuckConnections connections;
@@ -74,13 +77,15 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
             Supplier<HangingReport> lastCheck,
             LongSupplier skippedAt,
             InstantSource clock,
-            TopicWatch watch) {
+            TopicWatch watch,
+            GapTimeSearches times) {
+        skips = new TopicSkips(broker, times);
         this.broker = broker;
         this.clock = clock;
         timeout = settings.timeout();
         heldBackAfter = own.heldBackAfter();
         FailedLoads loads = new FailedLoads(watch.loads());
-        RecentSkips skips = new RecentSkips(clock, skippedAt);
+        RecentSkips recent = new RecentSkips(clock, skippedAt);
         local = new LocalFacts(
                 broker,
                 node,
@@ -89,8 +94,8 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
                 loads,
                 Ticker.system(),
                 thread);
-        summary =
-                new LocalSummary(broker, node, unfinished, lastCheck, ready -> skips.any(settings, ready), own, thread);
+        summary = new LocalSummary(
+                broker, node, unfinished, lastCheck, ready -> recent.any(settings, ready), own, thread);
         connections = StuckConnections.of(
                 broker::getBookKeeperClient, task -> newThread(task).start());
         storage = new LocalStorage(local.checks(), loads, Ticker.system(), thread);
@@ -180,10 +185,18 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
 
     @Override
     public CompletionStage<?> topicFacts(String topic, @Nullable String subscription) {
+        return facts(topic, subscription).thenApply(BrokerSources.Partitions::new);
+    }
+
+    private CompletableFuture<List<TopicFacts>> facts(String topic, @Nullable String subscription) {
         String name = fullName(topic);
         return run(() -> BrokerSources.partitions(broker, name)
-                        .thenComposeAsync(partitions -> local.topic(name, partitions, subscription), thread))
-                .thenApply(BrokerSources.Partitions::new);
+                .thenComposeAsync(partitions -> local.topic(name, partitions, subscription), thread));
+    }
+
+    @Override
+    public CompletionStage<List<TopicLoss>> losses(String topic) {
+        return facts(topic, null).thenCompose(skips::in);
     }
 
     @Override

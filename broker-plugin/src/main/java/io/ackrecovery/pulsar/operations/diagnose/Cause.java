@@ -29,6 +29,7 @@ enum Cause {
     UNACKED_LIMIT("Consumers of {} are blocked.", "docs/diagnose.md#one-topic"),
     NO_PERMITS("Consumers of {} get no messages.", "docs/diagnose.md#one-topic"),
     NOT_DISPATCHED("Consumers of {} get no messages.", "docs/diagnose.md#one-topic"),
+    NOT_ACKNOWLEDGED("The backlog of {} does not shrink.", "docs/diagnose.md#one-topic"),
     NO_CONSUMER("Messages for {} are not delivered.", "docs/diagnose.md#one-topic"),
     LEDGER_MISSING("Messages of {} may be lost.", "docs/operations.md#a-last-ledger-is-missing"),
     SHARED_LOG(

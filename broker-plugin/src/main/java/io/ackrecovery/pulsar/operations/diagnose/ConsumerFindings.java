@@ -2,6 +2,7 @@ package io.ackrecovery.pulsar.operations.diagnose;
 
 import io.ackrecovery.operations.advice.TopicAdvice;
 import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.Subscription;
+import io.ackrecovery.store.record.TxnId;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -79,7 +80,7 @@ record ConsumerFindings(Observations seen) {
                     .step(new TopicFindings(seen).advice(partition).forNoPermits()));
         }
         if (earlier.unread() == 0 || subscription.unread() == 0) {
-            return Optional.empty();
+            return withNothingToRead(partition, earlier, subscription, omitted);
         }
         if (subscription.untried()) {
             omitted.add(UNTRIED);
@@ -99,6 +100,32 @@ record ConsumerFindings(Observations seen) {
                 .detail("The cause is not known. Its next entry can be read.")
                 .step(new TopicFindings(seen).advice(partition).forNoDispatch())
                 .step(TopicAdvice.toRestartDispatch(partition.topic())));
+    }
+
+    /** Whatever the cause, a backlog that does not move is not clear. A transaction that holds it has its own finding. */
+    private Optional<Draft> withNothingToRead(
+            TopicFacts partition, Subscription earlier, Subscription subscription, List<String> omitted) {
+        List<TxnId> holders = partition.holds().stream()
+                .filter(hold ->
+                        hold.subscription() == null || subscription.name().equals(hold.subscription()))
+                .map(TopicFacts.Hold::transaction)
+                .toList();
+        boolean isExplained = subscription.unreadable() != null
+                || seen.transactions().stream()
+                        .anyMatch(open -> holders.contains(open.known().id()));
+        if (isExplained || subscription.backlog() < earlier.backlog()) {
+            return Optional.empty();
+        }
+        if (!holders.isEmpty() || earlier.unread() + subscription.unread() > 0) {
+            omitted.add("why subscription " + subscription.name()
+                    + " has not moved, because its transactions or messages have changed meanwhile; diagnose again");
+            return Optional.empty();
+        }
+        return Optional.of(new Draft(
+                        Cause.NOT_ACKNOWLEDGED,
+                        "Subscription " + subscription.name()
+                                + " has read all its messages, but none was delivered or acknowledged for a second.")
+                .step(new TopicFindings(seen).advice(partition).forUnacknowledged()));
     }
 
     static Draft sharedLog(TopicFacts partition, Subscription refused) {

@@ -53,6 +53,9 @@ record CursorFindings(StorageFacts.StuckCursor cursor) {
         if (entry.tieredStorage() != null) {
             return advice.forOffloaded(entry.tieredStorage(), entry.gap(), entry.backlogBefore());
         }
+        if (entry.skip() != null) {
+            return advice.forLost(entry.skip());
+        }
         return entry.gap() == null
                 ? advice.forUnreadable(Disks.of(entry.copies()))
                 : advice.forGap(entry.gap(), entry.backlogBefore());

@@ -134,6 +134,9 @@ record Explainer(Observations seen, long now, Duration heldBackAfter) {
                 }
             }
         }
+        if (partition.hasSettledSince(seen.earlier())) {
+            omitted.add("the topics and subscriptions that were loaded during the diagnosis; diagnose again");
+        }
         Optional.ofNullable(partition.missing())
                 .map(MissingLedgerFindings::inTopic)
                 .ifPresent(found::add);

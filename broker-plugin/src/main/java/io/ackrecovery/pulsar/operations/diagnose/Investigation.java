@@ -65,7 +65,7 @@ final class Investigation {
         return sources.partitions(topic)
                 .thenCombine(sources.hasScalableNamesake(topic), this::toExamine)
                 .thenCompose(partitions ->
-                        look(topic, partitions, subscription).thenCompose(first -> follow(partitions, first)));
+                        look(topic, partitions, subscription).thenCompose(first -> follow(partitions, first, true)));
     }
 
     private List<String> toExamine(List<String> partitions, boolean hasScalableNamesake) {
@@ -88,7 +88,8 @@ final class Investigation {
                         + "; for the backlog of a migrated topic, use its persistent:// name");
     }
 
-    private CompletableFuture<Observations> follow(List<String> partitions, List<TopicFacts> first) {
+    /** @param mayRepeat whether to begin again with the second look, if the first has missed what a replay was loading */
+    private CompletableFuture<Observations> follow(List<String> partitions, List<TopicFacts> first, boolean mayRepeat) {
         // A transaction in the topic holds back all subscriptions, and the oldest holds back most.
         List<TxnId> open = holds(first)
                 .sorted(Comparator.comparing((Hold hold) -> hold.subscription() != null)
@@ -100,7 +101,10 @@ final class Investigation {
         return askCoordinators(asked, lacksConsumers(first))
                 .thenCompose(coordinators -> sources.pause()
                         .thenCompose(paused -> look(topic, partitions, subscription))
-                        .thenCompose(second -> conclude(first, open, coordinators, second)));
+                        .thenCompose(
+                                second -> mayRepeat && second.stream().anyMatch(each -> each.hasSettledSince(first))
+                                        ? follow(partitions, second, false)
+                                        : conclude(first, open, coordinators, second)));
     }
 
     private CompletableFuture<Observations> conclude(

@@ -79,9 +79,13 @@ record LoadedTopic(PersistentTopic topic) {
                 : topic.getManagedLedger().getNumberOfEntries(Range.openClosed(after, last));
     }
 
-    /** A topic without a transaction buffer, such as a system topic, has no limit for reads. */
+    /** Only a transaction explains a limit for reads. A buffer that waits for its first snapshot keeps one without any. */
     private Position lastDeliverable() {
-        return Collections.min(List.of(topic.getMaxReadPosition(), topic.getLastPosition()));
+        Position last = topic.getLastPosition();
+        return StockInternals.showsOpenTransactions()
+                        && OpenTransactions.in(topic, 1).isEmpty()
+                ? last
+                : Collections.min(List.of(topic.getMaxReadPosition(), last));
     }
 
     static Position before(Position position) {

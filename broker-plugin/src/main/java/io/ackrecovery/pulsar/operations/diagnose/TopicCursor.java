@@ -1,8 +1,10 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.bookkeeper.ManagedLedgerLog;
 import io.ackrecovery.log.bookkeeper.Positions;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.operations.advice.CursorAdvice.Gap;
 import io.ackrecovery.operations.advice.CursorAdvice.Role;
 import io.ackrecovery.operations.bookies.CopyFacts;
@@ -165,7 +167,17 @@ record TopicCursor(
                 gap,
                 failure.tieredStorage() == null ? copies : null,
                 failure.tieredStorage(),
-                isAhead);
+                isAhead,
+                needsSkip(position, failure) ? TopicSkips.of(topic, entry.getLedgerId()) : null);
+    }
+
+    /** After lost disks, a repair gives up all that they had. */
+    private boolean needsSkip(LogPosition entry, EntryReads.Failure failure) {
+        CopyFacts copies = failure.copies();
+        return copies != null
+                && (copies.wasDeleted() || copies.bookies().values().stream().allMatch(Reply.NO_ENTRY::equals))
+                && !failure.losses().isGone(entry)
+                && !ManagedLedgerLog.isOffloaded(log(), entry.ledgerId());
     }
 
     /** Must agree with what the plug-in's transaction buffer acknowledges at a load. */

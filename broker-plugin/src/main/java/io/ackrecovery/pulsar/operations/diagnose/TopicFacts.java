@@ -8,6 +8,7 @@ import io.ackrecovery.pulsar.operations.diagnose.MissingLedgerFindings.Missing;
 import io.ackrecovery.store.record.TxnId;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -150,6 +151,7 @@ record TopicFacts(
      * @param gap null unless the entry will not return, and the end of the loss is known
      * @param tieredStorage null if the entry is read from bookies
      * @param ahead whether the cursor has other entries to read first
+     * @param skip null unless the entry is proven lost, is not given up yet, and a skip applies to its ledger
      */
     record Unreadable(
             long ledger,
@@ -163,7 +165,8 @@ record TopicFacts(
             CursorAdvice.@Nullable Gap gap,
             @Nullable CopyFacts copies,
             @Nullable String tieredStorage,
-            boolean ahead) {
+            boolean ahead,
+            CursorAdvice.@Nullable Skip skip) {
 
         /** A read can also fail on a busy bookie. */
         boolean isProven() {
@@ -183,6 +186,29 @@ record TopicFacts(
                 List.of(),
                 List.of(),
                 false);
+    }
+
+    /** Whether it is served now, and was not, or not wholly, at that look. The two cannot be compared then. */
+    boolean hasSettledSince(List<TopicFacts> look) {
+        return state == State.LOADED
+                && look.stream()
+                        .filter(earlier -> earlier.topic.equals(topic))
+                        .anyMatch(earlier -> earlier.state != state
+                                || !earlier.owner.equals(owner)
+                                || !recoveringLogs().containsAll(earlier.recoveringLogs())
+                                || !earlier.recovered(any -> true).containsAll(recovered(each -> each.backlog() > 0)));
+    }
+
+    private List<String> recoveringLogs() {
+        return recoveries.stream().map(RecoveryFacts::log).toList();
+    }
+
+    private List<String> recovered(Predicate<Subscription> isWanted) {
+        return subscriptions.stream()
+                .filter(Subscription::recovered)
+                .filter(isWanted)
+                .map(Subscription::name)
+                .toList();
     }
 
     Optional<TopicDamage> damage(TopicDamage.Kind kind) {

@@ -1,23 +1,16 @@
 package io.ackrecovery.pulsar.operations.history;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Streams;
-import com.google.common.hash.Hashing;
 import io.ackrecovery.admin.history.HistoryRecord;
 import io.ackrecovery.admin.recoveries.Json;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
-/** The name and the content of a record's node. Format 1 is the JSON of a {@link HistoryRecord}, with the field {@code format}. */
+/** The content of a record's node. Format 1 is the JSON of a {@link HistoryRecord}, with the field {@code format}. */
 final class HistoryFormat {
 
     static final int MAX_BYTES = 16 << 10;
@@ -25,34 +18,8 @@ final class HistoryFormat {
     private static final String FORMAT = "format";
     private static final int VERSION = 1;
     private static final String OMITTED = "omitted";
-    private static final Pattern NAME = Pattern.compile("\\d{13}-([a-z]+)-[0-9a-f]{16}");
 
     private HistoryFormat() {}
-
-    /** Names sort by time. A record has the same name in each attempt, and with a later account. */
-    static String name(HistoryRecord record) {
-        String identity = Arrays.asList(record.node(), record.event(), record.id(), record.transaction())
-                .toString();
-        return String.format(
-                Locale.ROOT,
-                "%013d-%s-%016x",
-                record.time().toEpochMilli(),
-                kind(record),
-                Hashing.sha256().hashString(identity, UTF_8).asLong());
-    }
-
-    /** Each kind has its own limit, so that many ends or automatic skips do not displace the skip that explains them. */
-    private static String kind(HistoryRecord record) {
-        if (record.transaction() != null) {
-            return "end";
-        }
-        return record.by() == null ? "auto" : record.event();
-    }
-
-    /** Empty for a name that this release does not write. */
-    static Optional<String> kindOf(String name) {
-        return Optional.of(NAME.matcher(name)).filter(Matcher::matches).map(found -> found.group(1));
-    }
 
     /** Shortens the largest list or text until the record fits. The account counts the elements that it has lost. */
     static byte[] write(HistoryRecord record) {

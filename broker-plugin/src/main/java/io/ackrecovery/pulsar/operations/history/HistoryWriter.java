@@ -54,8 +54,8 @@ final class HistoryWriter {
     }
 
     synchronized void put(HistoryRecord record) {
-        String name = HistoryFormat.name(record);
-        if (!waiting.containsKey(name) && isFull(HistoryFormat.kindOf(name))) {
+        String name = HistoryNames.of(record);
+        if (!waiting.containsKey(name) && isFull(HistoryNames.kindOf(name))) {
             drop(name, "too many records are waiting");
             return;
         }
@@ -70,6 +70,14 @@ final class HistoryWriter {
         String part = "-" + kind.orElse("") + "-";
         return waiting.size() >= nodes.maxOfKind()
                 && waiting.keySet().stream().filter(name -> name.contains(part)).count() >= nodes.maxOfKind();
+    }
+
+    /** A record that waits, and differs from this name only in its time. */
+    synchronized Optional<HistoryRecord> findSame(String name) {
+        return waiting.entrySet().stream()
+                .filter(each -> HistoryNames.differOnlyInTime(each.getKey(), name))
+                .map(each -> each.getValue().record())
+                .findFirst();
     }
 
     /** A sentence if this broker has records that the store has not taken. */

@@ -17,6 +17,7 @@ import io.ackrecovery.operations.survey.StoredLogs;
 import io.ackrecovery.pulsar.operations.repair.Damage.Kind;
 import io.ackrecovery.pulsar.operations.repair.Damage.Trait;
 import io.ackrecovery.pulsar.operations.repair.LedgerLoss.End;
+import io.ackrecovery.pulsar.topics.Topics;
 import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.List;
@@ -120,7 +121,9 @@ record Survey(
         if (!isTopic) {
             return damage.withoutSkipped(Work.await(stored.approved(name)).ledgers());
         }
-        return damage.with(Trait.REPLICATED, cursorNames.stream().anyMatch(this::isReplicator))
+        return damage.with(
+                        Trait.REPLICATED,
+                        cursorNames.stream().anyMatch(cursor -> Topics.leadsToCluster(broker, cursor)))
                 .with(
                         Trait.SHADOW,
                         Work.await(stored.properties(name)).containsKey(ManagedLedgerConfig.PROPERTY_SOURCE_TOPIC_KEY))

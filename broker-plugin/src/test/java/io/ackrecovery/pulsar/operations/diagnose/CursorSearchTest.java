@@ -87,7 +87,7 @@ class CursorSearchTest {
 
     private static TopicFacts.Unreadable entry(boolean isLost) {
         return new TopicFacts.Unreadable(
-                7, 0, isLost, "slow", List.of(), 0, Role.SUBSCRIPTION, false, null, null, null, false);
+                7, 0, isLost, "slow", List.of(), 0, Role.SUBSCRIPTION, false, null, null, null, false, null);
     }
 
     private static TopicCursor cursor(String name, boolean isAwaited, Look look) {

@@ -365,22 +365,29 @@ class DiagnosisOutputTest {
             case UNACKED_LIMIT -> waiting(new Consumers(1, 0, 1, false, 500, SINCE), null);
             case NO_PERMITS -> waiting(new Consumers(1, 0, 0, false, 0, SINCE), null);
             case NOT_DISPATCHED -> waiting(READY, null);
+            case NOT_ACKNOWLEDGED ->
+                topic(State.LOADED, List.of(new Subscription("billing", true, READY, 9, 0, "", null, false, null)));
             case NO_CONSUMER -> waiting(new Consumers(0, 0, 0, false, 0, 0), null);
             case LEDGER_MISSING -> {
-                sources.put(new TopicFacts(
-                        TOPIC,
-                        OWNER,
-                        State.LOADED,
-                        List.of(),
-                        List.of(),
-                        List.of(IDLE),
-                        List.of(),
-                        List.of(),
-                        List.of(),
-                        false,
-                        false,
-                        null,
-                        new MissingLedgerFindings.Missing(TOPIC, List.of(52L))));
+                sources.put(
+                        new TopicFacts(
+                                TOPIC,
+                                OWNER,
+                                State.LOADED,
+                                List.of(),
+                                List.of(),
+                                List.of(IDLE),
+                                List.of(),
+                                List.of(),
+                                List.of(),
+                                false,
+                                false,
+                                null,
+                                new MissingLedgerFindings.Missing(
+                                        TOPIC,
+                                        List.of(52L),
+                                        List.of(
+                                                "The data in ledger 52 was sent between 2027-01-08T09:13:02Z and 2027-01-08T09:15:41Z."))));
                 yield sources.diagnose();
             }
             case SNAPSHOT_DAMAGED ->
@@ -489,7 +496,8 @@ class DiagnosisOutputTest {
                         gap,
                         copies,
                         null,
-                        false));
+                        false,
+                        gap == null ? null : CursorAdvice.Skip.POSSIBLE));
     }
 
     private Record twoTransactions(Fact... coordinator) {

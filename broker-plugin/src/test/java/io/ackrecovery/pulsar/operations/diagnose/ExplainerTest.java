@@ -40,7 +40,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -104,6 +106,51 @@ class ExplainerTest {
             loaded(TOPIC + "-partition-" + index, waiting(new Consumers(1, 0, 1, false, 10, 0), ""));
         }
         assertThat(only("unacked_limit").details()).contains("Its consumers have not acknowledged 30 messages.");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0, 30, 0, false, not_acknowledged, 0",
+        "0, 31, 0, false, not_acknowledged, 0",
+        "0, 29, 0, false,                 , 0",
+        "0, 30, 5, false,                 , 1",
+        "5, 30, 0, false,                 , 1",
+        "0, 30, 0, true,                  , 1",
+        "5, 30, 5, false, not_dispatched,   0"
+    })
+    void aBacklogWithoutProgressIsNeverClear(
+            int unreadBefore, int backlog, int unread, boolean isHeldNow, String cause, int incomplete) {
+        loaded(TOPIC, new Subscription("s", true, READY, 30, unreadBefore, "", null, false, null));
+        cluster.betweenLooks = () -> loaded(
+                TOPIC,
+                new Subscription("s", true, READY, backlog, unread, "", null, false, null),
+                isHeldNow ? new Hold[] {hold(ID, TOPIC)} : new Hold[0]);
+
+        Diagnosis diagnosis = cluster.diagnose();
+
+        assertThat(diagnosis.findings())
+                .extracting(Finding::cause)
+                .isEqualTo(Stream.ofNullable(cause).toList());
+        assertThat(diagnosis.incomplete()).hasSize(incomplete);
+    }
+
+    @Test
+    void aReplayThatEndsBetweenTheLooksHidesNoTransaction() {
+        recovering(recovery(BUFFER, TOPIC, null, RecoveryPhase.RECOVERING, null));
+        cluster.betweenLooks = () -> open(Fact.RUNNING);
+
+        only("transaction_running");
+    }
+
+    @Test
+    void aTopicThatKeepsChangingIsNotExamined() {
+        AtomicInteger looks = new AtomicInteger();
+        loaded(TOPIC, IDLE);
+        cluster.betweenLooks = () -> loaded(
+                TOPIC, new Subscription("s" + looks.incrementAndGet(), true, READY, 9, 9, "", null, false, null));
+
+        assertThat(cluster.diagnose().incomplete()).singleElement().asString().contains("during the diagnosis");
+        assertThat(looks).hasValue(2);
     }
 
     @Test
@@ -426,7 +473,7 @@ class ExplainerTest {
         "true,,0,messages_lost,0",
         "false,,0,messages_unavailable,0"
     })
-    void onlyLostMessagesAreSkipped(boolean lost, Long next, long before, String cause, int commands) {
+    void whereNoSkipAppliesOnlyLostMessagesArePassed(boolean lost, Long next, long before, String cause, int commands) {
         TopicFacts.Unreadable entry = new TopicFacts.Unreadable(
                 44,
                 0,
@@ -439,7 +486,8 @@ class ExplainerTest {
                 next == null ? null : new CursorAdvice.Gap("44:9", next + ":0", false, false),
                 null,
                 null,
-                false);
+                false,
+                null);
         loaded(TOPIC, new Subscription("s", true, READY, 9, 9, "", entry, false, null));
         assertThat(commands(only(cause)))
                 .hasSize(commands)
@@ -496,7 +544,19 @@ class ExplainerTest {
     void aLostEntryIsAFindingWithOrWithoutAConsumer(
             int connected, int ready, boolean ahead, String causes, String effect) {
         TopicFacts.Unreadable entry = new TopicFacts.Unreadable(
-                44, 0, true, "error", List.of(), 0, CursorAdvice.Role.SUBSCRIPTION, false, null, null, null, ahead);
+                44,
+                0,
+                true,
+                "error",
+                List.of(),
+                0,
+                CursorAdvice.Role.SUBSCRIPTION,
+                false,
+                null,
+                null,
+                null,
+                ahead,
+                null);
         TopicFacts.Consumers consumers = new TopicFacts.Consumers(connected, ready, 0, false, 0, 0);
         loaded(TOPIC, new Subscription("s", true, consumers, 9, 9, "", entry, false, null));
 

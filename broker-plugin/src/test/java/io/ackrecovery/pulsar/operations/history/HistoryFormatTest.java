@@ -60,8 +60,8 @@ class HistoryFormatTest {
             assertThat(bytes.length).as("seed %d", seed).isLessThanOrEqualTo(HistoryFormat.MAX_BYTES);
             HistoryRecord read = HistoryFormat.read(bytes).orElseThrow();
             assertThat(elements(read.account())).as("seed %d", seed).isEqualTo(elements(record.account()));
-            assertThat(HistoryFormat.kindOf(HistoryFormat.name(record))).isPresent();
-            assertThat(HistoryFormat.name(record.with("later", Account.NONE))).isEqualTo(HistoryFormat.name(record));
+            assertThat(HistoryNames.kindOf(HistoryNames.of(record))).isPresent();
+            assertThat(HistoryNames.of(record.with("later", Account.NONE))).isEqualTo(HistoryNames.of(record));
             if (Json.bytes(record).length < HistoryFormat.MAX_BYTES - 20) {
                 assertThat(read).as("seed %d", seed).isEqualTo(record);
             } else {

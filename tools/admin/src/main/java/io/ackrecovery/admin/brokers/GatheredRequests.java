@@ -17,6 +17,7 @@ import io.ackrecovery.admin.recoveries.RecoveryView;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.admin.recoveries.Request;
 import io.ackrecovery.admin.recoveries.SummaryView;
+import io.ackrecovery.admin.recoveries.TopicSkipRequests;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
@@ -134,6 +136,18 @@ public record GatheredRequests(Brokers brokers, AdminSettings settings) {
                     .toList();
             return marked(found, Map.of("events", events));
         });
+    }
+
+    /** Only the owners of the topic's partitions have any. */
+    public CompletionStage<Answer> losses(Request request) {
+        request.allowParameters(List.of(SCOPE, "topic"));
+        return brokers.askAll(count -> with(request, SCOPE, List.of()))
+                .thenApply(found -> marked(
+                        found,
+                        Stream.of(TopicSkipRequests.LOSSES, TopicSkipRequests.REFUSED)
+                                .collect(Collectors.toMap(
+                                        field -> field,
+                                        field -> items(found, field).toList()))));
     }
 
     /** The findings of the last checks, the oldest first. Each has the facts of its broker only. */

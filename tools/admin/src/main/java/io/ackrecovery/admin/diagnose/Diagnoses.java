@@ -3,6 +3,7 @@ package io.ackrecovery.admin.diagnose;
 import io.ackrecovery.admin.brokers.Brokers;
 import io.ackrecovery.admin.recoveries.Caller;
 import io.ackrecovery.admin.recoveries.Refusal;
+import io.ackrecovery.admin.recoveries.TopicLoss;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,11 @@ public interface Diagnoses {
 
     /** A summary of what is wrong in this broker, in a format for brokers only. */
     default CompletionStage<?> brokerFacts(boolean onlyCoordinators) {
+        throw unsupported();
+    }
+
+    /** For each partition of the topic that this broker has loaded, the first loss at which its cursors stop. */
+    default CompletionStage<List<TopicLoss>> losses(String topic) {
         throw unsupported();
     }
 

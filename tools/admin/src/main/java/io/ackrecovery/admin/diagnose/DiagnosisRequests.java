@@ -7,6 +7,7 @@ import io.ackrecovery.admin.recoveries.Answer;
 import io.ackrecovery.admin.recoveries.Caller;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.admin.recoveries.Request;
+import io.ackrecovery.admin.recoveries.TopicLoss;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -95,6 +96,10 @@ public record DiagnosisRequests(Optional<Diagnoses> diagnoses, Optional<Brokers>
                         .filter(id -> !id.isEmpty())
                         .toList())
                 .thenApply(Answer::ok);
+    }
+
+    public CompletionStage<List<TopicLoss>> losses(String topic) {
+        return here().losses(topic);
     }
 
     private Diagnoses here() {

@@ -20,6 +20,9 @@ public record Account(
 
     public static final Account NONE = ofParts(List.of(), null);
 
+    /** Of a skip without a preview. */
+    public static final Account UNKNOWN = ofGaps(List.of(), "The affected transactions are unknown.");
+
     public Account {
         gaps = List.copyOf(gaps);
         transactions = List.copyOf(transactions);
@@ -28,6 +31,10 @@ public record Account(
 
     public static Account ofParts(List<Part> parts, @Nullable Origin origin) {
         return new Account(List.of(), List.of(), parts, origin, null, 0);
+    }
+
+    public static Account ofGaps(List<Skipped> gaps, @Nullable String note) {
+        return new Account(gaps, List.of(), List.of(), null, note, 0);
     }
 
     public Account with(Origin first) {

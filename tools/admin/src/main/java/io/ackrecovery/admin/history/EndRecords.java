@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 public final class EndRecords {
 
     /** Longer than the requests of one command take. */
-    private static final Duration ONE_COMMAND = Duration.ofMinutes(5);
+    public static final Duration ONE_COMMAND = Duration.ofMinutes(5);
 
     private record Command(String transaction, String event, String client) {}
 

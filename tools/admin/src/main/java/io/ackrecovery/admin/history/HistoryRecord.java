@@ -1,15 +1,18 @@
 package io.ackrecovery.admin.history;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.ackrecovery.supervisor.status.Gap;
+import io.ackrecovery.supervisor.status.GapTimes;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A skip, a repair or the end of a transaction, as it is stored and shown; openapi.json explains the fields.
+ * A skip, a missing ledger, a repair or the end of a transaction, as it is stored and shown; openapi.json explains the fields.
  *
- * @param by null for an automatic skip
+ * @param by null for an automatic skip, and for a missing ledger
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record HistoryRecord(
@@ -25,6 +28,7 @@ public record HistoryRecord(
         Account account) {
 
     public static final String SKIP = "skip";
+    public static final String LOSS = "loss";
     public static final String REPAIR = "repair";
 
     public HistoryRecord {
@@ -39,6 +43,15 @@ public record HistoryRecord(
     public static HistoryRecord of(
             Instant at, String event, String node, String by, @Nullable String transaction, String detail) {
         return new HistoryRecord(at.toString(), event, node, by, null, null, null, transaction, detail, Account.NONE);
+    }
+
+    /** The detail of an operator's skip. */
+    public static String skipping(Gap gap, Optional<GapTimes> times) {
+        return "skipping " + gap.where() + ": "
+                + (gap.entries() == Gap.UNKNOWN
+                        ? "unknown number of entries"
+                        : gap.entries() + (gap.entries() == 1 ? " entry" : " entries"))
+                + times.map(found -> ", " + found.text()).orElse("");
     }
 
     public Instant time() {

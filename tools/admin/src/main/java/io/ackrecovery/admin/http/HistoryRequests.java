@@ -5,8 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ackrecovery.admin.AdminContext;
 import io.ackrecovery.admin.brokers.GatheredRequests;
-import io.ackrecovery.admin.history.EndRecords;
-import io.ackrecovery.admin.history.HistoryRecord;
+import io.ackrecovery.admin.history.HistoryQuery;
 import io.ackrecovery.admin.history.StoredHistory;
 import io.ackrecovery.admin.history.StoredHistory.Found;
 import io.ackrecovery.admin.recoveries.Addressed;
@@ -23,7 +22,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -32,6 +30,7 @@ record HistoryRequests(AdminContext node) {
 
     static final String EVENTS = "events";
     static final String PROBLEMS = "problems";
+    static final String DROPPED = "dropped";
     static final String LIMIT = "limit";
 
     private static final String STORED = "stored";
@@ -50,9 +49,9 @@ record HistoryRequests(AdminContext node) {
             return events;
         }
         return events.thenCombine(
-                stored.get().read(),
+                stored.get().read(query(request)),
                 (answer, found) -> answer.status() == 200
-                        ? merged((ObjectNode) Json.tree(answer.body()), found, any -> true, request)
+                        ? merged((ObjectNode) Json.tree(answer.body()), found, request)
                         : answer);
     }
 
@@ -62,33 +61,24 @@ record HistoryRequests(AdminContext node) {
                 && !request.parameter(STORED).equals("true")) {
             throw new Refusal(400, "stored must be true");
         }
-        RecoveryRequests.historyLimit(request);
-        Predicate<String> isWanted = topics(request);
-        Predicate<HistoryRecord> matches = record -> isWanted.test(record.topic() == null ? "" : record.topic())
-                || record.account().parts().stream().anyMatch(part -> isWanted.test(part.topic()));
-        return stored.read().thenApply(found -> merged(JsonNodeFactory.instance.objectNode(), found, matches, request));
+        return stored.read(query(request))
+                .thenApply(found -> merged(JsonNodeFactory.instance.objectNode(), found, request));
     }
 
-    /** Tests the full name of a topic. A partitioned topic stands for its partitions. */
-    static Predicate<String> topics(Request request) {
+    static HistoryQuery query(Request request) {
         String topic = RecoveryQuery.topic(request.parameter(TOPIC));
         String namespace = request.parameter(NAMESPACE);
         if (!namespace.matches("([^/]+/[^/]+)?")) {
             throw new Refusal(400, "namespace must be TENANT/NAMESPACE");
         }
-        return name -> (topic.isEmpty() || RecoveryQuery.covers(topic, name))
-                && (namespace.isEmpty() || name.startsWith("persistent://" + namespace + "/"));
+        return new HistoryQuery(topic, namespace, RecoveryRequests.historyLimit(request));
     }
 
     /** A stored record replaces the event of the same command. */
-    private static Answer merged(ObjectNode body, Found found, Predicate<HistoryRecord> matches, Request request) {
+    private static Answer merged(ObjectNode body, Found found, Request request) {
         int limit = RecoveryRequests.historyLimit(request);
-        List<JsonNode> events = EndRecords.joined(found.records()).stream()
-                .filter(matches)
-                .sorted(Comparator.comparing(HistoryRecord::time).reversed())
-                .limit(limit)
-                .map(Json::tree)
-                .collect(Collectors.toCollection(ArrayList::new));
+        List<JsonNode> events =
+                found.records().stream().map(Json::tree).collect(Collectors.toCollection(ArrayList::new));
         Set<List<JsonNode>> stored =
                 events.stream().map(HistoryRequests::command).collect(Collectors.toSet());
         body.path(EVENTS).forEach(event -> {
@@ -105,6 +95,7 @@ record HistoryRequests(AdminContext node) {
                         .limit(GatheredRequests.isRequested(request) ? Integer.MAX_VALUE : limit)
                         .toList());
         body.set(PROBLEMS, Json.tree(found.problems()));
+        body.set(DROPPED, Json.tree(found.dropped()));
         return Answer.ok(body);
     }
 

@@ -20,6 +20,7 @@ import io.ackrecovery.admin.recoveries.RecoveryRequest.Type;
 import io.ackrecovery.admin.recoveries.RecoveryRequests;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.admin.recoveries.Request;
+import io.ackrecovery.admin.recoveries.TopicSkipRequests;
 import io.ackrecovery.supervisor.Recoveries;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +38,7 @@ final class Routes {
     private static final String ENDS = "api/v1/ends";
     private static final String LOOK = "api/v1/hanging/now";
     private static final String UNLOAD = "api/v1/repair/unload";
+    private static final String LOSSES = "api/v1/losses";
     private static final String DIAGNOSIS = "api/v1/diagnosis";
     private static final String CLUSTER_DIAGNOSIS = DIAGNOSIS + "/cluster";
 
@@ -64,6 +66,7 @@ final class Routes {
             entry("assets/format.js", Content.SCRIPT),
             entry("assets/hanging.js", Content.SCRIPT),
             entry("assets/history.js", Content.SCRIPT),
+            entry("assets/loss.js", Content.SCRIPT),
             entry("assets/nodes.js", Content.SCRIPT),
             entry("assets/recoveries.js", Content.SCRIPT),
             entry("assets/requests.js", Content.SCRIPT),
@@ -155,6 +158,9 @@ final class Routes {
         routes.add(read(DIAGNOSIS + "/broker", (request, none) -> diagnosis.brokerFacts(request)));
         routes.add(read(DIAGNOSIS + "/topic", (request, none) -> diagnosis.topicFacts(request)));
         routes.add(read(DIAGNOSIS + "/coordinators", (request, none) -> diagnosis.coordinatorFacts(request)));
+        TopicSkipRequests skips = new TopicSkipRequests(operations, diagnosis::losses);
+        routes.add(read(LOSSES, scoped(all, GatheredRequests::losses, skips::previews)));
+        routes.add(command(LOSSES + "/skip", (request, none) -> skips.skip(request)));
         routes.addAll(
                 repairs(() -> repairs.orElseThrow(() -> new Refusal(404, "only a broker serves this path")), brokers));
         return List.copyOf(routes);
@@ -189,6 +195,7 @@ final class Routes {
     static boolean examinesTransactions(String path) {
         return path.startsWith(TRANSACTIONS)
                 || path.startsWith(ENDS)
+                || path.startsWith(LOSSES)
                 || path.equals(LOOK)
                 || path.equals(UNLOAD)
                 || path.equals(DIAGNOSIS)

@@ -57,7 +57,7 @@ final class TenantHistory {
         Caller caller = request.caller();
         Map<String, CompletableFuture<Boolean>> rights = records.stream()
                 .flatMap(TenantHistory::topics)
-                .filter(HistoryRequests.topics(request))
+                .filter(HistoryRequests.query(request)::covers)
                 .distinct()
                 .collect(Collectors.toMap(
                         topic -> topic, topic -> caller.mayReadTopic(topic).toCompletableFuture()));
@@ -71,7 +71,9 @@ final class TenantHistory {
                                 .limit(limit)
                                 .toList(),
                         PROBLEMS,
-                        body.path(PROBLEMS).isEmpty() ? List.of() : List.of(INCOMPLETE))));
+                        body.path(PROBLEMS).isEmpty() ? List.of() : List.of(INCOMPLETE),
+                        HistoryRequests.DROPPED,
+                        body.path(HistoryRequests.DROPPED))));
     }
 
     private static Stream<String> topics(HistoryRecord record) {

@@ -20,11 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The stored record of one command for a recovery. Each method begins to collect the account, because the command
- * removes the evidence. It returns what to call with the detail once the command is accepted. Nothing waits for the account.
+ * removes the evidence. Nothing waits for the account.
  */
 final class CommandRecords {
-
-    private static final String UNKNOWN = "The affected transactions are unknown.";
 
     private final AdminContext node;
     private final Instant sent;
@@ -38,38 +36,49 @@ final class CommandRecords {
         name = node.subscriptions().find(request.id());
     }
 
-    Consumer<String> ofSkip(CompletionStage<Optional<LossPreview>> preview) {
-        return node.history().stored().map(stored -> ofSkip(stored, preview)).orElse(detail -> {});
+    /** Returns what to call with whether the skip was accepted. */
+    Consumer<Boolean> ofSkip(CompletionStage<Optional<LossPreview>> preview) {
+        return node.history().stored().map(stored -> ofSkip(stored, preview)).orElse(isAccepted -> {});
     }
 
-    private Consumer<String> ofSkip(StoredHistory stored, CompletionStage<Optional<LossPreview>> preview) {
-        Optional<Gap> gap = node.previews().gap(request.id());
+    private Consumer<Boolean> ofSkip(StoredHistory stored, CompletionStage<Optional<LossPreview>> preview) {
+        CompletionStage<Optional<LossPreview>> loss = preview.exceptionally(failure -> Optional.empty());
+        HistoryRecord record =
+                record(null, "skipping the cause of the last failure").with(Account.UNKNOWN);
+        if (node.previews().gap(request.id()).isEmpty()) {
+            // No replay reports the skip of a snapshot.
+            return isAccepted -> {
+                if (isAccepted) {
+                    put(stored, record, loss.thenApply(found -> account(found, found.map(LossPreview::gap))));
+                }
+            };
+        }
         Optional<GapTimes> known = node.previews().times(request.id());
-        CompletionStage<Optional<GapTimes>> times = known.isPresent()
-                ? CompletableFuture.completedStage(known)
-                : node.previews().findTimes(request.id());
-        CompletionStage<Account> account = preview.exceptionally(failure -> Optional.empty())
-                .thenCombine(times, (loss, found) -> account(gap.or(() -> loss.map(LossPreview::gap)), found, loss));
-        return detail -> put(
-                stored,
-                record(null, detail.isEmpty() ? "skipping the cause of the last failure" : detail)
-                        .with(account(gap, known, Optional.empty())),
-                account);
+        Runnable withdraw = stored.putOnceSkipped(
+                record,
+                known.isPresent()
+                        ? CompletableFuture.completedStage(known)
+                        : node.previews().findTimes(request.id()),
+                loss.thenApply(found -> account(found, Optional.empty())));
+        return isAccepted -> {
+            if (!isAccepted) {
+                withdraw.run();
+            }
+        };
     }
 
-    private static Account account(Optional<Gap> gap, Optional<GapTimes> times, Optional<LossPreview> loss) {
-        List<Account.Affected> affected = loss.stream()
-                .flatMap(found -> found.transactions().stream())
-                .map(each -> new Account.Affected(each.transaction(), TermNames.of(each.effect())))
-                .toList();
-        return new Account(
-                gap.map(found -> Account.Skipped.of(found, times.orElse(GapTimes.UNKNOWN))).stream()
-                        .toList(),
-                affected,
-                List.of(),
-                null,
-                loss.isEmpty() ? UNKNOWN : limitOf(loss.get()),
-                loss.map(found -> found.transactionCount() - affected.size()).orElse(0));
+    private static Account account(Optional<LossPreview> preview, Optional<Gap> gap) {
+        return preview.map(loss -> new Account(
+                        gap.map(found -> Account.Skipped.of(found, GapTimes.UNKNOWN)).stream()
+                                .toList(),
+                        loss.transactions().stream()
+                                .map(each -> new Account.Affected(each.transaction(), TermNames.of(each.effect())))
+                                .toList(),
+                        List.of(),
+                        null,
+                        limitOf(loss),
+                        loss.transactionCount() - loss.transactions().size()))
+                .orElse(Account.UNKNOWN);
     }
 
     private static @Nullable String limitOf(LossPreview loss) {
@@ -79,6 +88,7 @@ final class CommandRecords {
         return loss.notes().contains(LossPreview.UNKNOWN_TRANSACTIONS) ? LossPreview.UNKNOWN_TRANSACTIONS : null;
     }
 
+    /** Returns what to call with the detail once the command is accepted. */
     Consumer<String> ofEnd(String transaction) {
         return node.history()
                 .stored()

@@ -1,6 +1,7 @@
 package io.ackrecovery.admin.recoveries;
 
 import io.ackrecovery.admin.AdminContext;
+import io.ackrecovery.admin.history.HistoryRecord;
 import io.ackrecovery.admin.recoveries.NodePages.NodePage;
 import io.ackrecovery.supervisor.Recoveries;
 import io.ackrecovery.supervisor.RecoverySupervisor.Accepted;
@@ -8,7 +9,6 @@ import io.ackrecovery.supervisor.RecoverySupervisor.CommandReply;
 import io.ackrecovery.supervisor.RecoverySupervisor.Rejected;
 import io.ackrecovery.supervisor.cluster.ClusterAnswers;
 import io.ackrecovery.supervisor.policy.Causes;
-import io.ackrecovery.supervisor.status.Gap;
 import io.ackrecovery.supervisor.status.GapTimes;
 import io.ackrecovery.supervisor.status.LossPreview;
 import io.ackrecovery.supervisor.status.LossPreviews;
@@ -158,28 +158,20 @@ public final class LocalRecoveries {
     private CompletionStage<Answer> skipAndLog(RecoveryStatus status, String from, CommandRecords records) {
         String id = status.id();
         Optional<GapTimes> times = previews.times(id);
-        String skipped = previews.gap(id)
-                .map(gap -> "skipping " + gap.where() + ": " + entries(gap)
-                        + times.map(found -> ", " + found.text()).orElse(""))
-                .orElse("");
+        String skipped =
+                previews.gap(id).map(gap -> HistoryRecord.skipping(gap, times)).orElse("");
         CompletionStage<Optional<LossPreview>> loss = previews.of(id);
-        Consumer<String> store = records.ofSkip(loss);
+        Consumer<Boolean> store = records.ofSkip(loss);
         return reply(recoveries.skip(id, status.lastCause())).thenApply(answer -> {
+            store.accept(answer.isAccepted());
             if (!answer.isAccepted()) {
                 return answer;
             }
             previews.onSkipped(id);
-            store.accept(skipped);
             loss.whenComplete((found, failure) ->
                     CommandAudit.skipped(id, from, failure == null ? found.orElse(null) : null, failure));
             return Answer.accepted(null, times.map(TimesView::of).orElse(null)).withNote(skipped);
         });
-    }
-
-    private static String entries(Gap gap) {
-        return gap.entries() == Gap.UNKNOWN
-                ? "unknown number of entries"
-                : gap.entries() + (gap.entries() == 1 ? " entry" : " entries");
     }
 
     private static void refuseUnlessSkippable(RecoveryStatus status) {

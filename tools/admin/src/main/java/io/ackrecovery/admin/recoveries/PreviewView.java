@@ -48,15 +48,19 @@ record PreviewView(
 
     /** The times are also a note, which every client shows. Only the note of an incomplete preview precedes it. */
     static PreviewView of(RecoveryStatus status, LossPreview loss, Optional<TimesView> times) {
+        return of(name(status), status.id(), status.lastCause(), loss, times);
+    }
+
+    static PreviewView of(String name, String id, String lastCause, LossPreview loss, Optional<TimesView> times) {
         List<String> notes = new ArrayList<>(loss.notes());
         int index = loss.coverage() == LossPreview.Coverage.COMPLETE ? 0 : Math.min(1, notes.size());
         times.ifPresent(found -> notes.add(index, found.text()));
         return new PreviewView(
-                name(status),
+                name,
                 loss.coverage() == LossPreview.Coverage.COMPLETE,
                 loss.coverage() == LossPreview.Coverage.READING,
-                status.id(),
-                status.lastCause(),
+                id,
+                lastCause,
                 RecoveryView.GapView.of(loss.gap()),
                 times.orElse(null),
                 loss.transactions().stream().map(AffectedView::of).toList(),
@@ -88,7 +92,11 @@ record PreviewView(
 
     /** A hash of the last failure, so that the server needs no state and the preview expires with the next failure. */
     static String name(RecoveryStatus status) {
-        byte[] content = (status.id() + "\n" + status.lastCause()).getBytes(StandardCharsets.UTF_8);
+        return name(status.id(), status.lastCause());
+    }
+
+    static String name(String id, String loss) {
+        byte[] content = (id + "\n" + loss).getBytes(StandardCharsets.UTF_8);
         return HexFormat.of().formatHex(sha256().digest(content), 0, NAME_BYTES);
     }
 

@@ -89,7 +89,7 @@ record CauseReport(
         return is(DigestMismatch.class) ? Optional.of(Problem.DAMAGED) : Optional.empty();
     }
 
-    /** Whether access was refused. The class of that failure also stands for unknown exceptions. */
+    /** Whether access was refused. In reports up to 3.0, the class of that failure also stands for unknown exceptions. */
     boolean isRefusal() {
         return is(LogRefused.class)
                 && Stream.of(LogKind.values())

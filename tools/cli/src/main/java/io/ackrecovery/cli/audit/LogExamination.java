@@ -136,6 +136,9 @@ final class LogExamination {
         TransactionReplay replay =
                 TransactionReplay.ofTopic(log.name(), transactions, (entry, records) -> hasTransactions.set(true));
         return replay(log, replay, false, open -> null).thenCompose(replayed -> {
+            if (transactions.hasMetUnreadable()) {
+                suspects.addUndecoded();
+            }
             if (replayed.meter().size() < 0 && LogVerdict.of(replayed.outcome()) == LogVerdict.UNKNOWN) {
                 return CompletableFuture.completedFuture(report(log, survey, replayed, null, Set::of));
             }

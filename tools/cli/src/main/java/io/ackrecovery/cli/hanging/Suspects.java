@@ -1,5 +1,6 @@
 package io.ackrecovery.cli.hanging;
 
+import io.ackrecovery.cli.internal.TopicEntries;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.operations.survey.FoundLog;
 import io.ackrecovery.store.record.OpenTransaction;
@@ -51,6 +52,11 @@ public final class Suspects {
         if (log.topic().isPresent()) {
             notKnown.add("transactions in the topics and subscriptions whose logs were not read completely");
         }
+    }
+
+    /** Adds a topic with entries that could not be decoded. */
+    public synchronized void addUndecoded() {
+        notKnown.add("transactions in the topics that have " + TopicEntries.UNDECODED);
     }
 
     private static Optional<Long> coordinatorOf(FoundLog log) {

@@ -2,6 +2,7 @@ package io.ackrecovery.cli.hanging;
 
 import io.ackrecovery.cli.TransactionReplay;
 import io.ackrecovery.cli.hanging.ParticipantState.Hold;
+import io.ackrecovery.cli.internal.TopicEntries;
 import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.operations.account.MessageOrigin;
@@ -95,6 +96,9 @@ final class TopicReading {
     }
 
     ParticipantState result(boolean isTerminated) {
+        if (open.isEmpty() && transactions.hasMetUnreadable()) {
+            return new ParticipantState.Unreadable("it has " + TopicEntries.UNDECODED);
+        }
         Map<TxnId, Hold> holds = new HashMap<>();
         open.forEach((transaction, first) -> {
             Optional<MessageOrigin> origin = Optional.ofNullable(origins.get(transaction));

@@ -13,6 +13,9 @@ public enum TopicEntries {
 
     public static final String REASON = SETTING + " changes how messages are stored";
 
+    public static final String UNDECODED =
+            "entries without readable metadata; pass --broker-conf if the brokers set " + SETTING;
+
     /** Follows "Not examined: ". Stored reports are recognized by this text. */
     public static final String LEFT_OUT = "topics, their snapshots and the transactions in them, because " + REASON;
 

@@ -54,10 +54,11 @@ public record GapTimeSearch(
 
     private CompletableFuture<GapBounds> bounds(
             LogKind kind, List<Ledger> ledgers, LogPosition first, LogPosition resumeAt) {
-        // Pulsar stamps the last ledger of the list at each load, so only a listed ledger's predecessor counts.
+        // Pulsar stamps the last ledger of the list at each load, so only a listed ledger's predecessor has a true
+        // time.
         boolean isListed = ledgers.stream().anyMatch(ledger -> ledger.id() == first.ledgerId());
         Optional<Ledger> previous = ledgers.stream()
-                .filter(ledger -> isListed && ledger.id() < first.ledgerId())
+                .filter(ledger -> ledger.id() < first.ledgerId())
                 .max(Comparator.comparingLong(Ledger::id));
         long last = ledgers.stream()
                 .mapToLong(Ledger::id)
@@ -71,9 +72,13 @@ public record GapTimeSearch(
                 .flatMap(ledger -> time(ledger.closedAt()))
                 .orElseGet(clock::instant);
 
-        CompletableFuture<Optional<Instant>> opened = previous.flatMap(ledger -> time(ledger.closedAt()))
+        CompletableFuture<Optional<Instant>> opened = previous.filter(any -> isListed)
+                .flatMap(ledger -> time(ledger.closedAt()))
                 .map(time -> completedFuture(Optional.of(time)))
-                .orElseGet(() -> created(first.ledgerId()));
+                .orElseGet(() -> created(first.ledgerId())
+                        .thenCompose(found -> found.isEmpty() && previous.isPresent()
+                                ? created(previous.get().id())
+                                : completedFuture(found)));
         CompletableFuture<List<Stamp>> before = stamps(
                 kind,
                 true,

@@ -24,6 +24,7 @@ public record Action(
         RETRY_ALL,
         SKIP,
         SKIP_ALL,
+        SKIP_IN_TOPIC,
         COMMIT,
         ABORT,
         REPAIR,

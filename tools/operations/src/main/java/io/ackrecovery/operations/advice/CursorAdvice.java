@@ -1,5 +1,6 @@
 package io.ackrecovery.operations.advice;
 
+import io.ackrecovery.log.LogKind;
 import io.ackrecovery.operations.advice.Advice.Step;
 import io.ackrecovery.operations.advice.BookieAdvice.Disks;
 import java.util.ArrayList;
@@ -22,10 +23,47 @@ public record CursorAdvice(String topic, String cursor, Role role, boolean isTop
      *
      * @param last their last position
      * @param next the position after them
-     * @param givenUp whether a repair has given them up; otherwise their ledger was deleted
+     * @param givenUp whether a repair or a skip has given them up; otherwise their ledger was deleted
      * @param passedAtLoad whether the next load of the topic acknowledges them for this cursor
      */
     public record Gap(String last, String next, boolean givenUp, boolean passedAtLoad) {}
+
+    /** Whether a skip can give up entries at which no recovery has stopped. Brokers exchange these names as JSON. */
+    public enum Skip {
+        POSSIBLE,
+        AFTER_TRANSACTIONS
+    }
+
+    public static final String COST_OF_SKIP = "After a skip, the messages in the gap are lost. No transaction changes."
+            + " The topic is loaded again, so all its clients reconnect.";
+
+    public static final String AWAITS_TRANSACTIONS =
+            "A transaction that began before the end of that ledger is open, and"
+                    + " holds back all later messages. When it has ended, diagnose the topic again for the skip.";
+
+    /** For entries that are proven lost, and that no operator has given up. */
+    public Advice forLost(Skip skip) {
+        List<Step> steps = new ArrayList<>();
+        if (role == Role.REPLICATED_SUBSCRIPTION) {
+            steps.add(toConsumeElsewhere());
+        }
+        steps.add(skip == Skip.POSSIBLE ? toSkip() : Step.of(AWAITS_TRANSACTIONS));
+        return new Advice(steps);
+    }
+
+    private Step toSkip() {
+        Advice.Log log = new Advice.Log(LogKind.TRANSACTION_BUFFER, topic, null);
+        return new Step(
+                "Restore the data if you can. Otherwise skip it for good."
+                        + (isTopicReplicated
+                                ? " Then diagnose again: a skip moves no subscription of a replicated topic."
+                                : ""),
+                List.of(COST_OF_SKIP),
+                log.skip("skip"),
+                List.of(),
+                log,
+                Action.on(Action.Name.SKIP_IN_TOPIC, log));
+    }
 
     public static Step forTheOthers(int shown) {
         return Step.of(
@@ -48,7 +86,11 @@ public record CursorAdvice(String topic, String cursor, Role role, boolean isTop
         return new Advice(steps);
     }
 
-    /** @param backlogBefore the readable entries before the gap that the cursor has not passed */
+    /**
+     * For entries past which no skip leads this cursor.
+     *
+     * @param backlogBefore the readable entries before the gap that the cursor has not passed
+     */
     public Advice forGap(Gap gap, long backlogBefore) {
         List<Step> steps = new ArrayList<>();
         if (!gap.givenUp()) {

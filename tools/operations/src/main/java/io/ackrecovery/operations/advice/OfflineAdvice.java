@@ -3,6 +3,7 @@ package io.ackrecovery.operations.advice;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.log.TopicNames;
+import io.ackrecovery.log.internal.PartitionedSegments;
 import io.ackrecovery.log.internal.offload.TieredStorage;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.List;
@@ -42,6 +43,9 @@ public final class OfflineAdvice {
 
     /** @param isBookieDown whether the bookies have shown that one is down or does not answer */
     public static List<String> steps(Throwable cause, LogKind kind, boolean isBookieDown) {
+        if (cause.getCause() instanceof PartitionedSegments) {
+            return List.of("Load the topic with pulsar-admin ack-recovery skip --snapshot.");
+        }
         if (!isBookieDown && isUnexplained(cause)) {
             return List.of(UNKNOWN_CAUSE);
         }

@@ -1,6 +1,7 @@
 package io.ackrecovery.operations.advice;
 
 import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.operations.advice.Advice.Log;
 import io.ackrecovery.operations.advice.Advice.Step;
 import io.ackrecovery.store.internal.CleanUp;
@@ -56,7 +57,20 @@ public final class SkipAdvice {
     private static final Step AFTERWARDS =
             Step.of("Then diagnose again. A second loss stops a recovery once more, and transactions can be in doubt.");
 
+    /** For a preview, which does not know the inputs. */
+    public static final String KEEP_INPUTS = TRIMMED + forEachInput();
+
     private SkipAdvice() {}
+
+    private static String forEachInput() {
+        return " For each input topic, run " + quoted(keep(ANY_TOPIC)) + ". " + COST;
+    }
+
+    /** For a loss that a load has passed without a skip. */
+    public static Step toKeepAfterLoss() {
+        return Step.of("At once, keep the inputs from which you can produce the lost results again. Without retention,"
+                + " Pulsar may have trimmed them already." + forEachInput());
+    }
 
     /** Skips in all stopped logs of one kind, for more logs than a diagnosis lists. */
     public static Step toSkipAll(LogKind kind, CleanUp cleanUp) {
@@ -123,12 +137,13 @@ public final class SkipAdvice {
         return new Advice(steps);
     }
 
-    /** Only the log of a subscription shows that a topic is an input. */
+    /** Only the log of a subscription shows that a topic is an input. A lost result can come from any partition. */
     private static List<String> inputs(List<Step> skips) {
         return skips.stream()
                 .map(SkipAdvice::logOf)
                 .filter(log -> log.kind() == LogKind.PENDING_ACKS)
                 .flatMap(log -> Stream.ofNullable(log.topic()))
+                .map(TopicNames::withoutPartition)
                 .distinct()
                 .toList();
     }
@@ -137,7 +152,7 @@ public final class SkipAdvice {
     public static List<Step> toKeep(List<Step> skips) {
         List<String> inputs = inputs(skips);
         if (inputs.isEmpty()) {
-            return List.of(Step.of(TRIMMED + " For each input topic, run " + quoted(keep(ANY_TOPIC)) + ". " + COST));
+            return List.of(Step.of(KEEP_INPUTS));
         }
         return forEach(
                 inputs,

@@ -48,8 +48,9 @@ public record TopicAdvice(String topic, boolean hasPartitions) {
     }
 
     public static Step forMissingLedger() {
-        return Step.of("Tell the owners of the application. The ledger's messages may be lost, and a transaction whose"
-                + " commit was in it can become aborted in this topic. No command brings them back.");
+        return Step.of(
+                "Tell the owners of the application. The ledger's messages may be lost, and a transaction whose"
+                        + " commit was in it can become aborted in this topic. No command brings them back, and history keeps the record.");
     }
 
     public static Step forSharedLog() {
@@ -184,6 +185,13 @@ public record TopicAdvice(String topic, boolean hasPartitions) {
         return withStatistics(
                 "Possible causes: Pulsar pauses for up to a minute after a failed read, which its log shows as 'Error reading entries'."
                         + " A dispatch rate limit applies. The messages are delayed. A Key_Shared consumer holds up the others.");
+    }
+
+    public Step forUnacknowledged() {
+        return withStatistics(
+                "This is normal while the application works on these messages, or if they are delayed. Otherwise find the"
+                        + " consumers with unackedMessages. After an abort, Pulsar can also keep a part of a batch that the Go"
+                        + " client has acknowledged: docs/pulsar-defects.md#parts-of-batches");
     }
 
     public static Step forTerminated() {

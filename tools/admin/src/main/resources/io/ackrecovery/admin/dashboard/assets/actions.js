@@ -22,7 +22,7 @@ const nameOf = (action) => fullName({...action, id: action.topic.replace(/.*-/, 
 /** An action that this page does not know has no button. */
 function buttonFor({address, recoveries}, action, topics) {
   const {name, kind, topic, transaction, bookies} = action;
-  const ofRecovery = (label, step, isWanted) => button(`${label} …`, (clicked) => {
+  const ofRecovery = (label, step, isWanted) => button(`${label}${step === "skip" && topic ? `: ${nameOf(action)}` : ""} …`, (clicked) => {
     const recovery = recoveries.find((each) => (step !== "skip" || each.skippable) && isWanted(each));
     clicked.nextSibling?.remove();
     if (recovery) {
@@ -40,6 +40,8 @@ function buttonFor({address, recoveries}, action, topics) {
       return ofRecovery("Retry", "retry", (each) => isNamed(each, action));
     case "skip":
       return ofRecovery("Preview the skip", "skip", (each) => isNamed(each, action));
+    case "skip_in_topic":
+      return button(`Preview the skip: ${shortName({topic})} …`, () => address.open("loss", {topic}));
     case "skip_all":
       return ofRecovery("Preview the next skip", "skip", (each) => each.kind === kind && each.phase === "stopped");
     case "retry_all":

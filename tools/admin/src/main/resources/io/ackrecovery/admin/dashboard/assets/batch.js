@@ -16,6 +16,7 @@ export class Batch {
   #listed;
   #incomplete;
   #taken = 0;
+  #sent = [];
   #failed = [];
   #reloads = new Set();
   /** After a failure that a node's other recoveries would share, they are not sent: each could wait for a timeout. */
@@ -49,7 +50,9 @@ export class Batch {
       default: {
         const failed = this.#notRetried().length;
         const retried = plural(this.#listed.length - failed, "recovery", "recoveries");
-        return `${retried} retried${failed > 0 ? `, ${number(failed)} not` : ""}. ${this.#incomplete}`.trim();
+        const again = this.#sent.filter((recovery) => this.#isStopped(recovery)).length;
+        return [`${retried} retried${failed > 0 ? `, ${number(failed)} not` : ""}.`, this.#incomplete,
+          again > 0 && `Of those retried, ${plural(again, "is", "are")} stopped now.`].filter(Boolean).join(" ");
       }
     }
   }
@@ -94,6 +97,7 @@ export class Batch {
     } else {
       const {ok, status, body} = await command(this.#access, recoveryUrl(recovery, "/retry"), () => this.state === "sending");
       if (ok) {
+        this.#sent.push(recovery);
         this.#reloads.add(reloadOf(recovery));
       } else {
         fail(body.error);

@@ -18,6 +18,7 @@ import {offerLegends} from "./legend.js";
 import {Nodes} from "./nodes.js";
 import {offerJumpToRecoveries} from "./reach.js";
 import {Recoveries} from "./recoveries.js";
+import {offerSkipInTopic} from "./loss.js";
 import {offerRepairPreview} from "./repair.js";
 import {RetryAll} from "./retry.js";
 import {missingText, scope} from "./scope.js";
@@ -227,6 +228,7 @@ document.addEventListener("keydown", (event) => {
 offerDiagnosis(page);
 offerHistory(page);
 offerRepairPreview(page);
+offerSkipInTopic(page);
 offerJumpToRecoveries();
 address.announce();
 setInterval(() => {

@@ -205,6 +205,8 @@ function drawCommands(opened, offers, isCurrent, readsOnly) {
   const {step, sending} = opened;
   const show = (id, shown, enabled = true) => Object.assign(byId(id), {hidden: !shown, disabled: sending || !enabled});
   show("retry", step === null && offers({name: "retry"}));
+  const reloads = IS_BROKER && opened.recovery.kind === "subscription" && opened.recovery.phase === "stopped";
+  setText(byId("retry"), reloads ? "Reload the topic and retry" : "Retry now");
   show("skip", step === null && opened.permits({name: "skip"}) && isCurrent);
   setText(byId("skip"), readsOnly ? "Preview a skip" : "Skip lost data …");
   byId("consent").parentElement.hidden = readsOnly;

@@ -46,7 +46,7 @@ function result(diagnosis, buttonsFor) {
 export function offerDiagnosis(page) {
   const {address} = page;
   byId("diagnose").hidden = !IS_BROKER;
-  const open = () => address.open("diagnose", {topic: byId("diagnose-topic").value.trim(), subscription: byId("diagnose-subscription").value});
+  const open = () => address.open("diagnose", {topic: byId("diagnose-topic").value.trim(), subscription: byId("diagnose-subscription").value.trim()});
   byId("diagnose").addEventListener("click", open);
   byId("diagnose-form").addEventListener("submit", (event) => {
     event.preventDefault();

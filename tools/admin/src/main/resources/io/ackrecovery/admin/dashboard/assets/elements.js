@@ -27,10 +27,14 @@ export function setChildren(element, items, create) {
 
 const CONTROLS = "summary, button";
 
-/** Replaces the children if their text differs. The focus stays at the control with the same number. */
+const withoutTimes = (text = "") => text.replace(/(\d+ (h|min|s)\b ?)+|\d{4}-\d\d-\d\dT[\d:.]+Z/g, "");
+
+const hasSelection = (element) => !getSelection().isCollapsed && element.contains(getSelection().anchorNode);
+
+/** Replaces the children if their text differs, but keeps selected text while only times change. The focus stays at the control with the same number. */
 export function redraw(element, children) {
   const text = children.map((child) => child.textContent).join("\n");
-  if (drawn.get(element) !== text) {
+  if (drawn.get(element) !== text && !(hasSelection(element) && withoutTimes(drawn.get(element)) === withoutTimes(text))) {
     drawn.set(element, text);
     const focused = [...element.querySelectorAll(CONTROLS)].indexOf(document.activeElement);
     element.replaceChildren(...children);

@@ -6,7 +6,7 @@ import {element, groups, IS_BROKER} from "./finding.js";
 import {fullName, gapText, item, kindOf, number, shortCause, shortName, utc} from "./format.js";
 import {addMissing, missingText} from "./scope.js";
 
-/** A broker reads all stored records for each request. */
+/** A broker reads the records that it returns for each request. */
 const PAUSES = {quietMillis: 30_000, leastMillis: 5_000};
 
 /** The stored records belong to no single broker. */
@@ -20,6 +20,7 @@ const EVENTS = {
   partial: "recovered partially",
   retry: "retried",
   skip: "lost data skipped",
+  loss: "data lost",
   repair: "repair after lost disks",
   close: "closed",
   commit: "transaction committed",
@@ -29,7 +30,7 @@ const EVENTS = {
 
 /** @param id the recovery; its log name is omitted from the text */
 export function historyItem({at, event, by, detail, transaction, account}, id, name = "") {
-  const what = transaction ? (EVENTS[event] ?? event).replace("transaction", () => `transaction ${transaction}`) : EVENTS[event] ?? event;
+  const what = event === "skip" && account?.gaps.length === 0 ? "skip" : transaction ? (EVENTS[event] ?? event).replace("transaction", () => `transaction ${transaction}`) : EVENTS[event] ?? event;
   const isInAccount = transaction || (by && account?.gaps.length > 0);
   const reason = detail && !isInAccount ? `, ${id ? shortCause({id, lastCause: detail}) : detail}` : "";
   const lines = account ? accountLines(account) : [];
@@ -58,7 +59,7 @@ function subject(event) {
 }
 
 function message(body) {
-  return [missingText(addMissing(body)), ...(body.problems ?? [])].filter(Boolean).join(" ")
+  return [missingText(addMissing(body)), ...(body.problems ?? []), ...(body.dropped ?? [])].filter(Boolean).join(" ")
     || (body.events.length === 0 ? "No recovery has stopped, and there were no commands." : "");
 }
 

@@ -1,7 +1,7 @@
 // The recoveries that the page has loaded, with their filter and order.
 
 import {IS_BROKER} from "./finding.js";
-import {badge, rowTexts, subscriptionName} from "./format.js";
+import {badge, fullName, rowTexts, shortCause} from "./format.js";
 
 /** The number of seconds in the sparkline. */
 const HISTORY = 120;
@@ -187,7 +187,7 @@ export class Recoveries {
     const words = text.toLowerCase().split(/\s+/).filter(Boolean);
     return only === null && words.length === 0
       ? this.#order
-      : this.#order.filter(({recovery}) => (only === null || badge(recovery).name === only) && words.every((word) => searched(recovery).includes(word)));
+      : this.#order.filter(({recovery}) => (only === null || badge(recovery).name === only) && words.every((word) => searched(recovery).includes(word) || word === recovery.id.toLowerCase()));
   }
 
   /** Ignores the filter. */
@@ -218,9 +218,9 @@ function keyOf({id, node}) {
   return node === undefined ? id : `${id}\n${node}`;
 }
 
-/** The row, and the full names and cause, which it shortens. */
+/** The row, and the full names and cause, which it shortens. The id is hidden, so it matches only as a whole. */
 function searched(recovery) {
-  recovery.searched ??= [...Object.values(rowTexts(recovery)), recovery.topic, subscriptionName(recovery), recovery.id, recovery.lastCause]
+  recovery.searched ??= [...Object.values(rowTexts(recovery)), recovery.topic, fullName(recovery), shortCause(recovery)]
     .filter(Boolean).join(" ").toLowerCase();
   return recovery.searched;
 }
