@@ -125,7 +125,7 @@ class BrokerDashboardIT {
         page.awaitNo("#retry-all");
         browser.script("release()");
         page.await("#cancel-retry", "Done");
-        assertThat(browser.text("#retry-message")).isEqualTo("2 recoveries retried.");
+        assertThat(browser.text("#retry-message")).startsWith("2 recoveries retried.");
     }
 
     /** Stops the recoveries of these subscriptions, and returns the metadata that restores their ledgers. */

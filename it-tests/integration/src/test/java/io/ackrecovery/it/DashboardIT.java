@@ -193,7 +193,7 @@ class DashboardIT {
         assertAccessible(browser);
         goTo(browser, "confirm-retry");
         browser.press(ENTER);
-        Pause.until(() -> browser.text("#retry-message").equals("1 recovery retried."));
+        Pause.until(() -> browser.text("#retry-message").startsWith("1 recovery retried."));
         browser.press(ESCAPE);
         clearSearch(browser);
         Pause.until(() -> browser.text("#retry-all").equals("Retry 2 stopped …"));

@@ -61,7 +61,11 @@ class IncidentDashboardIT {
             browser.screenshot(PICTURES.resolve("incident-open.png"));
             String preview = "pulsar-admin ack-recovery skip --topic " + NAMESPACE + "payments --subscription sub";
             assertThat(inView(browser, SKIP + " :is(p button, code)"))
-                    .containsExactly("Preview the skip …", preview, preview + " --yes");
+                    .containsExactly(
+                            "Preview the skip: " + NAMESPACE.replace("persistent://", "")
+                                    + "payments, subscription sub …",
+                            preview,
+                            preview + " --yes");
             assertThat(inView(browser, "#health summary")).hasSize(3);
             assertThat(scrollingBoxes(browser)).isEmpty();
             assertThat(Accessibility.violations(browser)).isEmpty();

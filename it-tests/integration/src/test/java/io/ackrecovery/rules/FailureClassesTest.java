@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.UnexpectedFailure;
 import io.ackrecovery.operations.advice.Advice;
 import io.ackrecovery.operations.advice.FailureAdvice;
 import io.ackrecovery.operations.advice.Problem;
@@ -26,12 +27,18 @@ class FailureClassesTest {
 
     private static final FailurePolicy POLICY = PendingAckFailurePolicy.standard();
 
-    /** These are no failures of storage, so the general advice is theirs. It must contain this step. */
-    private static final Map<Class<?>, String> OF_THE_TARGET =
-            Map.of(ReplayTargetBusy.class, "take a thread dump", ReplayTargetFailed.class, "report a bug");
+    /** These are no known failures of storage, so the general advice is theirs. It must contain this step. */
+    private static final Map<Class<?>, String> GENERAL = Map.of(
+            ReplayTargetBusy.class,
+            "take a thread dump",
+            ReplayTargetFailed.class,
+            "report a bug",
+            UnexpectedFailure.class,
+            "report a bug");
 
     private static Stream<Class<?>> known() {
-        return Stream.concat(withSubclasses(LogException.class), OF_THE_TARGET.keySet().stream());
+        return Stream.concat(withSubclasses(LogException.class), GENERAL.keySet().stream())
+                .distinct();
     }
 
     static Stream<Class<?>> concrete() {
@@ -55,8 +62,8 @@ class FailureClassesTest {
         Throwable failure = instanceOf(type);
         String advice = advice(Problem.of(failure), restarts(failure));
 
-        if (OF_THE_TARGET.containsKey(type)) {
-            assertThat(advice).contains(OF_THE_TARGET.get(type));
+        if (GENERAL.containsKey(type)) {
+            assertThat(advice).contains(GENERAL.get(type));
         } else {
             assertThat(advice)
                     .withFailMessage("%s gets the advice for unknown failures: add it to Problem.of", type)

@@ -13,6 +13,7 @@ import io.ackrecovery.admin.hanging.HangingMetrics;
 import io.ackrecovery.admin.hanging.HangingReport;
 import io.ackrecovery.admin.internal.CertificateMetric;
 import io.ackrecovery.admin.internal.JoinedMetric;
+import io.ackrecovery.admin.internal.LossMetric;
 import io.ackrecovery.admin.internal.ReadMetrics;
 import io.ackrecovery.supervisor.policy.Verdict;
 import io.ackrecovery.supervisor.status.Gap;
@@ -98,6 +99,10 @@ class MonitoringTest {
                         "instance=\"(\\w)\"",
                         "$0,pod=\"broker-$1\",namespace=\"pulsar\",cluster=\"east\",job=\"broker\"")
                 .replaceAll("instance: (\\w)", "$0, pod: broker-$1, namespace: pulsar, cluster: east")
+                .replace("{severity: critical}", "{severity: critical, namespace: pulsar, cluster: east}")
+                .replaceAll(
+                        "(summary: \"(?:.* have stopped|.* same time|.* hang(?=;)|.* failing|Data was lost))",
+                        "$1 in Pulsar cluster east")
                 .replaceAll("(summary: \"(?:.* (?:on|of) )?)([ab])\\b", "$1broker-$2 in Pulsar cluster east");
         Files.copy(Promtool.FOLDER.resolve("alerts.yml"), folder.resolve("alerts.yml"));
 
@@ -112,7 +117,7 @@ class MonitoringTest {
                 .map(found -> found.group(1).replaceFirst("_(bucket|sum|count)$", ""))
                 .collect(Collectors.toCollection(TreeSet::new));
         assertThat(families)
-                .hasSize(22)
+                .hasSize(23)
                 .allSatisfy(family -> assertThat(dashboard).contains(family));
     }
 
@@ -138,7 +143,7 @@ class MonitoringTest {
         Set<String> metrics = METRIC.matcher(query)
                 .results()
                 .map(found -> found.group())
-                .filter(name -> !name.matches("ack_recovery_(kind|phase|verdict|outcome|version|commit|bookie)"))
+                .filter(name -> !name.matches("ack_recovery_(kind|phase|verdict|outcome|version|commit|bookie|cause)"))
                 .collect(Collectors.toSet());
         assertThat(metrics).isNotEmpty();
         assertThat(names(SAMPLE)).containsAll(metrics);
@@ -172,6 +177,7 @@ class MonitoringTest {
             BuildInfo.CURRENT.register(text.meter());
             HangingMetrics.register(text.meter(), () -> HangingReport.EMPTY);
             HangingMetrics.registerDelay(text.meter(), () -> Duration.ZERO);
+            new LossMetric().register(List.of(text.meter()));
             HeldBackMetric.register(text.meter(), () -> 0);
             ReadMetrics.register(text.meter(), () -> List.of(new ReadMetrics.Reads("bookie-1:3181", 100, 0)));
             metrics.phaseChanged("a", null, RecoveryPhase.OPENING);

@@ -135,6 +135,7 @@ class RightsIT {
             GET  diagnosis/broker                   READ_ALL    200 diagnosis/broker?only=coordinators
             GET  diagnosis/topic                    READ_ALL    200 diagnosis/topic?topic=shop/app/orders
             GET  diagnosis/coordinators             READ_ALL    200
+            GET  losses                             READ_ALL    200 losses?topic=shop/app/orders
             GET  ends/{id}                          READ_ALL    404
             GET  repairs/{id}                       READ_ALL    404
             GET  repair/facts                       READ_ALL    200
@@ -144,6 +145,7 @@ class RightsIT {
             POST recoveries/{id}/commit             COMMAND     400
             POST recoveries/{id}/abort              COMMAND     400
             POST recoveries/{id}/close              COMMAND     400
+            POST losses/skip                        COMMAND     400
             POST ends                               COMMAND     400
             POST transactions/steps                 COMMAND     400
             POST transactions/{id}/preview          COMMAND     400

@@ -110,26 +110,19 @@ class BlockedConsumersIT {
 
         JsonNode ahead = diagnosis.ofTopic(topic, "messages_lost", "early will stop at entry 0", "ledger " + lost);
         assertThat(ahead.get("summary").asText()).isEqualTo("Consumers of early on public/far/plain will be blocked.");
-        assertThat(commands(ahead)).as("a reset would drop readable messages").isEmpty();
+        assertThat(commands(ahead)).singleElement().asString().contains("ack-recovery skip");
         assertThat(consume(topic, "early", 10)).isEqualTo(range(0, 10));
 
-        JsonNode blocked = diagnosis.ofTopic(topic, "messages_lost", "early stands at entry 0", "reset-cursor");
+        JsonNode blocked = diagnosis.ofTopic(topic, "messages_lost", "early stands at entry 0", "ack-recovery-keep");
         assertThat(commands(diagnosis.ofCluster("messages_lost", topic, "early stands")))
-                .isEqualTo(commands(blocked));
+                .isEqualTo(commands(blocked))
+                .isEqualTo(commands(ahead));
         shell.paste(commands(blocked).get(0));
-        shell.paste(commands(blocked).get(0));
+        shell.pasteRefused(commands(blocked).get(0));
         far.unload(topic);
         client.produce(topic, 25, 1);
         assertThat(consume(topic, "early", 6)).isEqualTo(range(20, 26));
-        diagnosis.assertHealthy();
-        assertThat(diagnosis.get("?topic=" + topic).get("checked").toString())
-                .contains(
-                        "A new subscription of " + topic + " that starts at or before entry " + lost + ":0 will stop");
-
-        assertThat(consume(topic, "later", 10)).isEqualTo(range(0, 10));
-        shell.paste(commands(diagnosis.ofTopic(topic, "messages_lost", "later stands", "reset-cursor"))
-                .get(0));
-        assertThat(consume(topic, "later", 6)).isEqualTo(range(20, 26));
+        assertThat(consume(topic, "later", 16)).startsWith(0).contains(9, 20).endsWith(25);
         diagnosis.assertHealthy();
         far.broker().getAdminClient().topics().delete(topic, true);
     }

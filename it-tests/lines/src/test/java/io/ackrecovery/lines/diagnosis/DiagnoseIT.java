@@ -296,16 +296,9 @@ class DiagnoseIT {
         try (Consumer<Integer> consumer = client.subscribe(topic)) {
             List<Message<Integer>> readable = TransactionClient.receive(consumer, 10);
             assertThat(readable).extracting(Message::getValue).isEqualTo(range(0, 10));
-            assertThat(await(topic, "messages_lost", "up to 10 entries of earlier")
-                            .toString())
-                    .contains("ledger " + lost)
-                    .doesNotContain("pulsar-admin");
-            for (Message<Integer> message : readable) {
-                consumer.acknowledge(message);
-            }
-            paste(await(topic, "messages_lost", "reset-cursor"), "reset-cursor");
+            paste(await(topic, "messages_lost", "ledger " + lost), " skip ");
         }
-        assertThat(delivered(topic)).isEqualTo(range(20, 25));
+        assertThat(delivered(topic)).hasSize(15).startsWith(0).contains(9, 20).endsWith(24);
     }
 
     @Test

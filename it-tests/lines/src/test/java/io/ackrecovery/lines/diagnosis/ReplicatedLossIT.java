@@ -81,10 +81,11 @@ class ReplicatedLossIT {
 
         try (Consumer<Integer> consumer = primary.client().subscribe(topic)) {
             JsonNode found = diagnosis.ofTopic(topic, "messages_unavailable", "consume them there");
-            assertThat(found.toString()).doesNotContain("reset-cursor").doesNotContainIgnoringCase("lost");
+            assertThat(found.toString()).doesNotContain("reset-cursor", "is lost");
             assertThat(commands(diagnosis.ofCluster("messages_unavailable", topic)))
                     .isEqualTo(commands(found));
-            paste(found);
+            assertThat(shell.paste(commands(found).get(0))).contains("does not move the subscriptions");
+            paste(diagnosis.ofTopic(topic, "messages_unavailable", "set-replicated-subscription-status"));
             paste(diagnosis.ofTopic(topic, "messages_lost", "reset-cursor"));
 
             assertThat(acknowledge(consumer, 15)).isEqualTo(range(10, 25));
@@ -123,7 +124,7 @@ class ReplicatedLossIT {
         primary.client().produce(topic, 25);
         delete(topic, primary.ledgersOf(topic).get(1));
 
-        JsonNode found = diagnosis.ofCluster("messages_lost", "Replicator pulsar.repl.standby", "expire-messages");
+        JsonNode found = diagnosis.ofCluster("messages_lost", "Replicator pulsar.repl.standby stands", " skip ");
         assertThat(commands(diagnosis.ofTopic(topic, "messages_lost"))).isEqualTo(commands(found));
         paste(found);
 

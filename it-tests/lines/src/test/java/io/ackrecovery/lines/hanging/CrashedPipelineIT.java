@@ -6,13 +6,18 @@ import static io.ackrecovery.lines.fixtures.Payments.ORDERS;
 import static io.ackrecovery.lines.fixtures.Payments.RESULTS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ackrecovery.it.support.OperatorShell;
 import io.ackrecovery.it.support.Pause;
+import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.TransactionClient;
 import io.ackrecovery.lines.fixtures.CrashedPipeline;
+import io.ackrecovery.lines.fixtures.DiagnosisResource;
 import io.ackrecovery.lines.fixtures.Payments;
 import io.ackrecovery.lines.fixtures.Payments.Attempt;
 import io.ackrecovery.lines.fixtures.Payments.Commit;
+import io.ackrecovery.lines.fixtures.SnapshotNamespace;
 import io.ackrecovery.lines.fixtures.TwoBrokers;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -123,6 +128,44 @@ class CrashedPipelineIT {
                 .contains("skip in public/default/payments", "skip in sub on public/far/orders")
                 .contains("sent between " + lostResults.from() + " and " + lostResults.to())
                 .doesNotContain("order-");
+    }
+
+    @Test
+    void lossesThatStopNoRecoveryGetARangeAndARecord() throws Exception {
+        brokers = pipeline.crashAheadOfTheBooks();
+
+        new DiagnosisResource(brokers.near()).ofCluster("ledger_missing", "was sent between");
+        String findings = paste(DIAGNOSE + " " + RESULTS);
+        assertThat(findings).containsSubsequence("ack-recovery-keep", " skip ").doesNotContain("reset-cursor");
+        assertThat(commands(findings)).singleElement().asString().contains(" skip ");
+        List<Range> ranges =
+                List.of(Range.of(findings), Range.of(paste(commands(findings).get(0))));
+
+        try (Payments payments = new Payments(brokers.near().client(), PIPELINE, log)) {
+            for (String subscription : List.of(BOOKS, "new")) {
+                List<Integer> paid = paid(payments, subscription);
+                assertThat(log.byTransaction.values())
+                        .filteredOn(attempt -> !paid.contains(attempt.order()))
+                        .hasSize(8)
+                        .allSatisfy(attempt -> {
+                            Range range = ranges.get(attempt.order() < 20 ? 1 : 0);
+                            assertThat(attempt.sent()).isBetween(range.from(), range.to());
+                        });
+            }
+        }
+        try (RunningBroker later = pipeline.restartAll()) {
+            SnapshotNamespace.load(later, RESULTS);
+            String history = new OperatorShell(
+                            Files.createDirectory(folder.resolve("later")),
+                            later.broker().getWebServiceAddress())
+                    .paste("pulsar-admin ack-recovery history");
+            assertThat(history)
+                    .containsOnlyOnce("loss in public/default/payments")
+                    .containsOnlyOnce("skip in public/default/payments")
+                    .contains(ranges.stream()
+                            .map(range -> "sent between " + range.from() + " and " + range.to())
+                            .toList());
+        }
     }
 
     /** The application's log decides. Where it does not know the outcome, the preview must. Returns the ends. */

@@ -69,6 +69,14 @@ class InstallationIT {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "user.name", matches = "root")
+    void checkAsRootSaysThatItHasNotExaminedTheBrokersRights() throws Exception {
+        install(UNUSED_METADATA, PROVIDER);
+
+        assertThat(check(0)).containsPattern("(?m)^warning +The broker's rights were not examined");
+    }
+
+    @Test
     void checkOfEitherArchivePassesWithoutTheServletAndTheCommandsButNamesTheirLines() throws Exception {
         install(UNUSED_METADATA, PROVIDER, "additionalServlets=");
 

@@ -14,10 +14,12 @@ import io.ackrecovery.lines.fixtures.SnapshotNamespace;
 import io.ackrecovery.log.bookkeeper.BookieDisk;
 import java.net.URLEncoder;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.MessageId;
@@ -109,6 +111,67 @@ class TopicSkipIT {
         }
         assertThat(preview.get("paragraphs").toString()).contains("was deleted, so after a skip consumers go on");
         assertThat(printed).containsIgnoringWhitespaces("was deleted, so after a skip consumers go on");
+    }
+
+    /** The load has seen the markers in the lost ledger, and the snapshot is older. */
+    @Test
+    void aSkipInALoadedTopicChangesNoTransaction() throws Exception {
+        String topic = "persistent://public/default/loaded";
+        OperatorShell shell = new OperatorShell(folder, broker.broker().getWebServiceAddress());
+        String skip = "pulsar-admin ack-recovery skip --yes --topic " + topic;
+        broker.client().subscribe(topic).close();
+        List<Transaction> begun = new ArrayList<>();
+        for (int message = 0; message < 3; message++) {
+            begun.add(broker.client().begin(Duration.ofHours(1)));
+            broker.client().produce(topic, begun.get(message), message, 1);
+        }
+        broker.client().produce(topic, 3, 7);
+        TransactionClient.abort(begun.get(0));
+        TransactionClient.commit(begun.get(1));
+        broker.client().produce(topic, 50, 8);
+        broker.client().produce(topic, END, 1);
+        broker.unload(topic);
+        RecoveryResource recovery = load(topic);
+        recovery.awaitRecovered();
+        assertThat(shell.pasteRefused(skip)).as("a healthy topic").contains("No stopped recovery matches");
+
+        broker.broker()
+                .getBookKeeperClient()
+                .deleteLedger(broker.ledgersOf(topic).get(1));
+        assertThat(shell.pasteRefused(skip)).contains("A transaction that began before the end of that ledger is open");
+        TransactionClient.commit(begun.get(2));
+        PersistentTopic before = broker.loaded(topic);
+        assertThat(shell.paste(skip)).contains("10 entries", "was sent between");
+
+        Pause.until(before::isClosingOrDeleting);
+        try (Consumer<Integer> consumer = broker.client().subscribe(topic)) {
+            assertThat(readToEnd(consumer)).containsExactly(1, 2, 3, 4, 5, 6, 7, 8, 9);
+        }
+        JsonNode status = recovery.awaitRecovered();
+        assertThat(status.get("inDoubt")).isEmpty();
+        assertThat(status.get("gaps")).as("the topic does not look whole").hasSize(1);
+        assertThat(shell.pasteRefused(skip)).contains("Its loss is already skipped");
+    }
+
+    @Test
+    void aSkipOfDataThatHasReturnedSaysAndRecordsThat() throws Exception {
+        String topic = "persistent://public/default/returned";
+        try (BookieDisk disk = new BookieDisk(cluster.bookies().get(0))) {
+            disk.forget(write(topic, 0));
+            stopped(topic);
+        }
+        OperatorShell shell = new OperatorShell(folder, broker.broker().getWebServiceAddress());
+
+        assertThat(shell.paste("pulsar-admin ack-recovery skip --yes --topic " + topic))
+                .contains("Nothing was skipped")
+                .doesNotContain("entries");
+
+        String history = "pulsar-admin ack-recovery history --topic " + topic;
+        Pause.until(() -> shell.paste(history).contains("nothing was skipped"));
+        assertThat(shell.paste(history)).doesNotContain("gap:");
+        try (Consumer<Integer> consumer = broker.client().subscribe(topic)) {
+            assertThat(readToEnd(consumer)).contains(5, 7, 8);
+        }
     }
 
     @Test
