@@ -12,6 +12,7 @@ import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.MalformedEntry;
 import io.ackrecovery.log.ObjectMissing;
+import io.ackrecovery.log.UnexpectedFailure;
 import io.ackrecovery.store.replay.ReplayTargetFailed;
 import io.ackrecovery.supervisor.policy.FailurePolicy;
 import io.ackrecovery.supervisor.policy.Rule;
@@ -40,6 +41,7 @@ class PendingAckFailurePolicyTest {
                 Arguments.of(new LogFenced("", null), Rule.complete()),
                 Arguments.of(new LogClosed("", null), Rule.complete()),
                 Arguments.of(new LogRefused("", null), Rule.stop()),
+                Arguments.of(new UnexpectedFailure("", null), Rule.stop()),
                 Arguments.of(new ReplayTargetFailed("", null), Rule.stop().withTargetUnknown()),
                 Arguments.of(new IllegalStateException(), Rule.stop()),
                 Arguments.of(new StackOverflowError(), Rule.stop()));

@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.apache.bookkeeper.mledger.ManagedCursor;
@@ -38,6 +40,7 @@ final class GuardedBuffer extends SupervisedTransactionBuffer implements Skipped
     private final Leftovers leftovers;
     private final TopicLosses losses;
     private final AbortedTxnProcessor processor;
+    private final SnapshotType type;
 
     /** @param processor {@code recovery}, or a {@link RecoveryChoice} */
     GuardedBuffer(
@@ -48,6 +51,7 @@ final class GuardedBuffer extends SupervisedTransactionBuffer implements Skipped
             Set<Guard> guards) {
         super(topic, processor, type);
         this.processor = processor;
+        this.type = type;
         losses = recovery.losses();
         snapshotSkipped = recovery.snapshotSkipped;
         leftovers = new Leftovers(topic, this);
@@ -100,16 +104,38 @@ final class GuardedBuffer extends SupervisedTransactionBuffer implements Skipped
 
     @Override
     public CompletableFuture<Void> giveUp(LostEntries lost) {
-        return CompletableFuture.completedFuture(lost.failure().gap().first().ledgerId())
-                .thenComposeAsync(this::passWithSnapshot, Stages.BLOCKING)
-                .thenCompose(passed -> losses.giveUp(lost));
+        return passWithSnapshot(lost.failure().gap().first().ledgerId()).thenCompose(passed -> losses.giveUp(lost));
     }
 
-    /** Under the lock with which Pulsar orders its own snapshots. A topic without a snapshot is not replayed. */
-    private synchronized CompletableFuture<Void> passWithSnapshot(long ledger) {
+    /** A topic without a snapshot is not replayed. */
+    private CompletableFuture<Void> passWithSnapshot(long ledger) {
         if (checkIfNoSnapshot() || (checkIfReady() && losses.isBeforeSnapshot(ledger))) {
             return CompletableFuture.completedFuture(null);
         }
+        CompletableFuture<Void> first = snapshotOn(Stages.BLOCKING);
+        return type == SnapshotType.Single ? first.thenCompose(written -> proveSnapshot()) : first;
+    }
+
+    /**
+     * The single format only logs a failed write, and notes the millisecond of each other one. The first write has ended
+     * all that were older, so a new time belongs to a snapshot that is recent enough.
+     */
+    private CompletableFuture<Void> proveSnapshot() {
+        long earlier = processor.generateSnapshotStats(false).lastSnapshotTimestamps;
+        return snapshotOn(CompletableFuture.delayedExecutor(2, TimeUnit.MILLISECONDS, Stages.BLOCKING))
+                .thenRun(() -> {
+                    if (processor.generateSnapshotStats(false).lastSnapshotTimestamps == earlier) {
+                        throw new IllegalStateException("the topic's snapshot could not be stored");
+                    }
+                });
+    }
+
+    private CompletableFuture<Void> snapshotOn(Executor thread) {
+        return CompletableFuture.supplyAsync(this::takeSnapshot, thread).thenCompose(write -> write);
+    }
+
+    /** Under the lock with which Pulsar orders its own snapshots. */
+    private synchronized CompletableFuture<Void> takeSnapshot() {
         return checkIfReady()
                 ? processor.takeAbortedTxnsSnapshot(super.getMaxReadPosition())
                 : CompletableFuture.failedFuture(new IllegalStateException("the topic is being loaded or closed"));

@@ -44,17 +44,18 @@ record LossSearch(PersistentTopic topic, Losses losses) {
 
     /** Empty if the entry can be read. */
     CompletableFuture<Optional<LostEntries>> at(LogPosition entry) {
-        return withLog((log, parts) -> failureAt(log, entry)
-                .thenCompose(found -> found.map(
-                                failure -> measure(log, parts, failure).thenApply(Optional::of))
-                        .orElseGet(() -> completedFuture(Optional.empty()))));
+        return withLog((log, parts) -> failureAt(log, entry))
+                .thenCompose(found -> found.map(failure -> measure(failure).thenApply(Optional::of))
+                        .orElseGet(() -> completedFuture(Optional.empty())));
     }
 
-    private CompletableFuture<LostEntries> measure(PendingAckLog log, LogParts parts, LogException failure) {
+    /** Entries that the search for more does not reach in time are left to a later skip. */
+    private CompletableFuture<LostEntries> measure(LogException failure) {
         SkipEffect effect = Topics.effectOfSkip(topic, failure);
         BitSet gone = effect.gone(failure);
         CompletableFuture<BitSet> others = effect == SkipEffect.NO_COPY
-                ? withoutCopy(log, parts, failure.gap().first(), Long.MAX_VALUE)
+                ? withLog((log, parts) -> withoutCopy(log, parts, failure.gap().first(), Long.MAX_VALUE))
+                        .exceptionally(unknown -> new BitSet())
                 : completedFuture(new BitSet());
         return others.thenApply(more -> {
             gone.or(more);
@@ -65,7 +66,7 @@ record LossSearch(PersistentTopic topic, Losses losses) {
 
     /**
      * The entries before a replay's gap, in the same ledger, that no bookie has either. The replay began after them, at
-     * its snapshot. Never fails: what stays unknown is left to a later skip.
+     * its snapshot.
      */
     CompletableFuture<BitSet> before(LogException failure) {
         LogPosition first = failure.gap().first();
@@ -73,8 +74,7 @@ record LossSearch(PersistentTopic topic, Losses losses) {
             return completedFuture(new BitSet());
         }
         return withLog((log, parts) -> withoutCopy(log, parts, first, first.entryId()))
-                .thenApply(found -> found.get(0, Math.toIntExact(first.entryId())))
-                .exceptionally(unknown -> new BitSet());
+                .thenApply(found -> found.get(0, Math.toIntExact(first.entryId())));
     }
 
     /** A scan goes forward, and trusts a bookie that has its first entry. So one begins wherever a loss can begin. */

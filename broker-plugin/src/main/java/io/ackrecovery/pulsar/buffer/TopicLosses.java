@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.mledger.ManagedCursor;
@@ -223,24 +224,42 @@ final class TopicLosses {
         long ledger = skipped.gap().first().ledgerId();
         return gone.isEmpty()
                 ? completedFuture(null)
-                : search().before(skipped).thenCompose(before -> {
-                    gone.or(before);
-                    return storeGone(ledger, gone);
-                });
+                : search().before(skipped)
+                        .exceptionally(leftToALaterSkip -> new BitSet())
+                        .thenCompose(before -> {
+                            gone.or(before);
+                            return storeGone(ledger, gone);
+                        });
     }
 
     /**
      * For a topic whose recovery has not stopped. The reload restarts its replicators and the reads of its consumers.
-     * Only a replicator needs the approval: see {@code TopicReaders.wouldStall}.
      */
     CompletableFuture<Void> giveUp(LostEntries lost) {
-        return (Topics.hasReplicator(topic) ? search().approve(lost.failure()) : completedFuture(null))
+        return approveForReplicators(lost.failure())
                 .thenCompose(approved -> storeGone(
                         lost.failure().gap().first().ledgerId(), lost.gone().ids()))
                 .thenRun(() -> Stages.BLOCKING.execute(() -> {
                     leadReadersOn();
                     Topics.reload(topic, false);
                 }));
+    }
+
+    /** See {@code TopicReaders.wouldStall}. A terminated topic would store its ledgers without the empty last one. */
+    private CompletableFuture<Void> approveForReplicators(LogException skipped) {
+        if (!Topics.hasReplicator(topic) || ledgers.isTerminated()) {
+            return completedFuture(null);
+        }
+        return search().approve(skipped)
+                .whenCompleteAsync(
+                        (approved, failure) -> {
+                            // A lost answer of the metadata store can fence the topic.
+                            if (failure != null && Topics.isFenced(topic)) {
+                                new StoppedReplication(topic).resumeIfFenced();
+                                Future<?> unused = topic.close(false);
+                            }
+                        },
+                        Stages.BLOCKING);
     }
 
     private CompletableFuture<Void> storeGone(long ledger, BitSet gone) {

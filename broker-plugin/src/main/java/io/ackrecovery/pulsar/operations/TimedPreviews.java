@@ -95,8 +95,9 @@ final class TimedPreviews implements LossPreviews {
                 .filter(GivenUpEntries.class::isInstance)
                 .flatMap(buffer -> losses.failure(id).map(((GivenUpEntries) buffer)::lostBefore))
                 .orElseGet(() -> CompletableFuture.completedFuture(new BitSet()))
-                .thenApply(earlier ->
-                        earlier.isEmpty() ? first : new LogPosition(first.ledgerId(), earlier.nextSetBit(0)));
+                .thenApply(
+                        earlier -> earlier.isEmpty() ? first : new LogPosition(first.ledgerId(), earlier.nextSetBit(0)))
+                .exceptionally(unknown -> new LogPosition(first.ledgerId(), 0));
     }
 
     @Override

@@ -32,7 +32,7 @@ public interface GivenUpEntries {
     /** Reads this entry as a replay would. Empty if it can be read, and fails if it is only unavailable. */
     CompletableFuture<Optional<LostEntries>> lostAt(LogPosition entry);
 
-    /** The ids of the entries before this gap of the replay that its skip gives up too. Never fails. */
+    /** The ids of the entries before this gap of the replay that its skip gives up too. */
     CompletableFuture<BitSet> lostBefore(LogException failure);
 
     /**

@@ -28,6 +28,9 @@ class GrafanaTest {
 
     private static final Map<String, String> PANELS_OF_ALERTS = Map.ofEntries(
             entry("AckRecoveryNotActive", "Not active"),
+            entry("AckRecoveryMissing", "Without the plug-in"),
+            entry("AckRecoveryConsumersCannotRead", "Failed reads of topics"),
+            entry("AckRecoveryDataLost", "New losses (24 h)"),
             entry("AckRecoveryStopped", "Stopped"),
             entry("AckRecoveryOutage", "Outage"),
             entry("AckRecoveryDataSkipped", LOSSES),

@@ -84,6 +84,7 @@ class AckRecoveryCommandsTest {
                         "Nothing was skipped");
         assertThat(broker.commands()).isEmpty();
 
+        broker.on("GET " + LOG, 200, "{\"gaps\": [{\"where\": \"ledger 5 from entry 0\", \"entries\": 1000}]}");
         assertThat(run("skip", Map.of("--topic", TOPIC, "--subscription", "billing", "--yes", true)))
                 .contains("Skipped ledger 5", "(1,7) may stay pending", "continues without this data")
                 .doesNotContain("No message is lost");

@@ -224,6 +224,7 @@ class FindingsTest {
                         "paragraphs",
                         paragraphs(notes)));
         answer("POST recoveries/log/skip", Map.of());
+        answer("GET recoveries/log", Map.of("gaps", List.of(Map.of("where", "ledger 52 from entry 0", "entries", 4))));
         return kind;
     }
 

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /** Finds what a skip would give up in topics whose recoveries have not stopped: the entries at which a diagnosis sees cursors stop. */
 record TopicSkips(PulsarService broker, GapTimeSearches times) {
 
-    private static final int MAX_LEDGERS = 4;
+    private static final int MAX_ENTRIES = 4;
 
     /** Null if no skip applies to this ledger. A writer can still add to the last one. */
     static CursorAdvice.@Nullable Skip of(PersistentTopic topic, long ledger) {
@@ -63,7 +63,7 @@ record TopicSkips(PulsarService broker, GapTimeSearches times) {
                         instanceof PersistentTopic topic)) {
             return completedFuture(Optional.empty());
         }
-        return Stages.forEach(unreadable(partition), MAX_LEDGERS, entry -> at(topic, entry))
+        return Stages.forEach(unreadable(partition), MAX_ENTRIES, entry -> at(topic, entry))
                 .thenApply(found -> Stream.concat(
                                 found.stream().flatMap(Optional::stream).filter(TopicLoss.Skippable.class::isInstance),
                                 found.stream().flatMap(Optional::stream))
@@ -71,19 +71,25 @@ record TopicSkips(PulsarService broker, GapTimeSearches times) {
     }
 
     private static List<LogPosition> unreadable(TopicFacts partition) {
-        return Stream.concat(
-                        Stream.concat(
-                                        partition.subscriptions().stream()
-                                                .flatMap(each -> Stream.ofNullable(each.unreadable())),
-                                        partition.replicators().stream().map(StorageFacts.StuckCursor::entry))
-                                .filter(entry ->
-                                        entry.gap() == null || !entry.gap().givenUp())
-                                .map(entry -> new LogPosition(entry.ledger(), entry.entry()))
-                                .sorted(),
-                        Stream.ofNullable(partition.stopsNew()).map(TopicSkips::parse))
-                .distinct()
-                .limit(MAX_LEDGERS)
+        List<TopicFacts.Unreadable> stops = Stream.concat(
+                        partition.subscriptions().stream().flatMap(each -> Stream.ofNullable(each.unreadable())),
+                        partition.replicators().stream().map(StorageFacts.StuckCursor::entry))
+                .filter(entry -> entry.gap() == null || !entry.gap().givenUp())
                 .toList();
+        // The entries for which a diagnosis prints the skip come first, so that no others displace them.
+        return Stream.of(
+                        positions(stops.stream().filter(entry -> entry.skip() == CursorAdvice.Skip.POSSIBLE)),
+                        Stream.ofNullable(partition.stopsNew()).map(TopicSkips::parse),
+                        positions(stops.stream()))
+                .flatMap(each -> each)
+                .distinct()
+                .limit(MAX_ENTRIES)
+                .toList();
+    }
+
+    private static Stream<LogPosition> positions(Stream<TopicFacts.Unreadable> entries) {
+        return entries.map(entry -> new LogPosition(entry.ledger(), entry.entry()))
+                .sorted();
     }
 
     private static LogPosition parse(String position) {

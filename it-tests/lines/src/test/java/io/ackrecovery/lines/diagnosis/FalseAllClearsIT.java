@@ -103,12 +103,12 @@ class FalseAllClearsIT {
         Transaction transaction = broker.client().begin();
         broker.client().produce(topic, transaction, 0, 1);
         TransactionClient.commit(transaction);
-        assertThat(audit(topic)).contains("No hanging transaction");
+        assertThat(audit(topic)).contains("Nothing hangs");
 
         broker.loaded(topic).getManagedLedger().addEntry("encrypted by a processor".getBytes(UTF_8));
         broker.unload(topic);
 
-        assertThat(audit(topic)).doesNotContain("No hanging transaction").contains("pass --broker-conf");
+        assertThat(audit(topic)).doesNotContain("Nothing hangs").contains("pass --broker-conf");
     }
 
     private String audit(String topic) throws Exception {

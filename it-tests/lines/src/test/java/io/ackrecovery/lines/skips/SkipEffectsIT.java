@@ -184,7 +184,7 @@ class SkipEffectsIT {
                             return Boolean(button)""").asBoolean()).isTrue());
             page.await("#loss-preview", GO_ON, "was sent between", "ack-recovery-keep");
             browser.screenshot(Path.of("target/screenshots/loss.png"));
-            page.click("#loss-consent");
+            browser.click("#loss-consent");
             page.click("#confirm-loss");
             page.await("#loss-message", "continues without this data");
             Pause.until(() -> TransactionClient.receive(consumer, 1).get(0).getValue() == AFTER);

@@ -153,6 +153,32 @@ class TopicSkipIT {
         assertThat(shell.pasteRefused(skip)).contains("Its loss is already skipped");
     }
 
+    /** Pulsar only logs that failure, and the next load would doubt the transactions that have ended in the gap. */
+    @Test
+    void aLoadedTopicSkipsNothingIfItsSnapshotCannotBeStored() throws Exception {
+        String topic =
+                SnapshotNamespace.create(broker, "public/unstored", false).topic("results");
+        broker.client().subscribe(topic).close();
+        Transaction aborted = broker.client().begin(Duration.ofHours(1));
+        broker.client().produce(topic, aborted, 0, 1);
+        broker.client().produce(topic, 1, 9);
+        TransactionClient.abort(aborted);
+        broker.client().produce(topic, 50, 12);
+        broker.broker()
+                .getBookKeeperClient()
+                .deleteLedger(broker.ledgersOf(topic).get(1));
+        broker.loaded("persistent://public/unstored/__transaction_buffer_snapshot")
+                .terminate()
+                .get();
+
+        OperatorShell shell = new OperatorShell(folder, broker.broker().getWebServiceAddress());
+        assertThat(shell.pasteRefused("pulsar-admin ack-recovery skip --yes --topic " + topic))
+                .contains("snapshot could not be stored");
+        assertThat(shell.paste("pulsar-admin ack-recovery skip --topic " + topic))
+                .as("the entries are not given up")
+                .contains("10 entries");
+    }
+
     @Test
     void aSkipOfDataThatHasReturnedSaysAndRecordsThat() throws Exception {
         String topic = "persistent://public/default/returned";

@@ -1,6 +1,5 @@
 package io.ackrecovery.admin.history;
 
-import io.ackrecovery.admin.recoveries.RecoveryQuery;
 import java.util.Comparator;
 import java.util.List;
 
@@ -14,7 +13,7 @@ public record HistoryQuery(String topic, String namespace, int limit) {
 
     /** Tests the full name of a topic. */
     public boolean covers(String name) {
-        return (topic.isEmpty() || RecoveryQuery.covers(topic, name))
+        return (topic.isEmpty() || Partitions.covers(topic, name))
                 && (namespace.isEmpty() || name.startsWith("persistent://" + namespace + "/"));
     }
 

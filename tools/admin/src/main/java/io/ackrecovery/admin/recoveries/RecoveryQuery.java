@@ -1,13 +1,13 @@
 package io.ackrecovery.admin.recoveries;
 
 import io.ackrecovery.admin.TermNames;
+import io.ackrecovery.admin.history.Partitions;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -38,7 +38,6 @@ public record RecoveryQuery(
     private static final Set<RecoveryPhase> RETRYABLE = EnumSet.of(RecoveryPhase.STOPPED, RecoveryPhase.BACKING_OFF);
 
     /** To Pulsar, a name with leading zeros or an overflowing index is that of an unrelated topic. */
-    private static final Pattern PARTITION = Pattern.compile("-partition-(0|[1-9]\\d{0,8})$");
 
     /** The nodes to search. */
     enum Scope {
@@ -126,15 +125,8 @@ public record RecoveryQuery(
         return (phase == null || recovery.phase().equals(TermNames.of(phase)))
                 && (namespace.isEmpty() || recovery.id().startsWith(namespace + "/"))
                 && (subscription.isEmpty() || subscription.equals(recovery.subscription()))
-                && (topic.isEmpty() || covers(topic, recovery.topic()))
+                && (topic.isEmpty() || Partitions.covers(topic, recovery.topic()))
                 && (text.isEmpty() || searched(recovery).contains(text));
-    }
-
-    /** Whether {@code found} is this topic or one of its partitions. */
-    public static boolean covers(String topic, String found) {
-        return found != null
-                && (found.equals(topic)
-                        || PARTITION.matcher(found).replaceFirst("").equals(topic));
     }
 
     private static String searched(RecoveryView recovery) {
