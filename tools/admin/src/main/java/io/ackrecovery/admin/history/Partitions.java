@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 /** How a filter by topic treats partitions. */
 public final class Partitions {
 
+    /** To Pulsar, a name with leading zeros or an overflowing index is that of an unrelated topic. */
     private static final Pattern SUFFIX = Pattern.compile("-partition-(0|[1-9]\\d{0,8})$");
 
     private Partitions() {}

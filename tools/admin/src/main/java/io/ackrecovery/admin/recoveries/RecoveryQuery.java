@@ -37,8 +37,6 @@ public record RecoveryQuery(
 
     private static final Set<RecoveryPhase> RETRYABLE = EnumSet.of(RecoveryPhase.STOPPED, RecoveryPhase.BACKING_OFF);
 
-    /** To Pulsar, a name with leading zeros or an overflowing index is that of an unrelated topic. */
-
     /** The nodes to search. */
     enum Scope {
         /** Only the node that receives the request. */
