@@ -27,7 +27,7 @@ final class Interleaving {
     private static final int LARGE_ENTRY_BYTES = 2_600;
 
     /** A small cache keeps this much for each of two logs. */
-    static final long SHORT_READ_AHEAD_BYTES = 4 << 20;
+    private static final long SHORT_READ_AHEAD_BYTES = 4 << 20;
 
     /** For the log to ask again, and for the answer. Even a bookie with a slow disk answers promptly from its cache. */
     private static final long PROMPT = MILLISECONDS.toNanos(100);

@@ -171,7 +171,7 @@ public final class ReadWindows {
         synchronized (this) {
             long now = timing.nanos();
             for (Window window : windows.values()) {
-                if (window.onLedgerEnded(log)) {
+                if (window.interleaving.onLedgerEnded(log)) {
                     admit(window, now);
                 }
             }
@@ -236,7 +236,7 @@ public final class ReadWindows {
     }
 
     private boolean hasPlace(Turn turn, long now) {
-        return turn.window.hasPlaceFor(turn, places(), Math.max(2, stock.threads() / mostBusy), now);
+        return turn.window.hasPlaceFor(turn, places(), now);
     }
 
     private int share(int windowsInUse) {
@@ -417,7 +417,7 @@ public final class ReadWindows {
             ticking = false;
             keepTicking();
             long now = timing.nanos();
-            windows.values().forEach(window -> window.reviewPlaces(stock::isReading, now));
+            windows.values().forEach(window -> window.interleaving.forgetPaused(stock::isReading, now));
             for (Window window : List.copyOf(busy)) {
                 window.inFlight().forEach(turn -> checkInFlight(turn, now));
                 window.waiting().forEach(turn -> moveIfFaster(turn, now));

@@ -17,6 +17,8 @@ final class Turn {
     /** A bookie with Pulsar's settings reads so many entries ahead, up to half of its cache. */
     private static final int READ_AHEAD_ENTRIES = 1_000;
 
+    private static final long MAX_PROBED_BYTES = 256 << 10;
+
     final Ticket ticket;
     final int sizeClass;
     final Window window;
@@ -59,6 +61,11 @@ final class Turn {
         return log.urgent() || isHedge || ticket.read.isStriped() || entries() == 0 || request.bytes() >= log.bytes()
                 ? 0
                 : Math.min(log.bytes(), READ_AHEAD_ENTRIES * request.bytes() / entries());
+    }
+
+    /** Whether one entry is a small part of this read. */
+    boolean isCheapToProbe() {
+        return entries() >= Limit.MIN && request.bytes() <= MAX_PROBED_BYTES;
     }
 
     /** Notes that the bookie has responded. Called for each entry, so it takes no lock. */

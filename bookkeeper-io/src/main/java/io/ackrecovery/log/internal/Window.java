@@ -66,7 +66,6 @@ final class Window {
     private final Set<Turn> hanging = new HashSet<>();
 
     private final LedgerProbes probes = new LedgerProbes();
-    private final ColdReads coldReads = new ColdReads();
 
     /** Weak, because a window does not learn that a log was closed. */
     private final Map<Priority, Pace> paces = new WeakHashMap<>();
@@ -100,18 +99,6 @@ final class Window {
         return paces.computeIfAbsent(ticket.priority, first -> new Pace(ticket.submittedAt));
     }
 
-    /** Returns whether that can let another log read. */
-    boolean onLedgerEnded(Priority log) {
-        boolean hadPlace = interleaving.onLedgerEnded(log);
-        return coldReads.onEnded(log) || hadPlace;
-    }
-
-    /** Takes the places of the logs that no longer use them well. */
-    void reviewPlaces(Predicate<Priority> isReading, long now) {
-        interleaving.forgetPaused(isReading, now);
-        coldReads.onTick(isReading, now);
-    }
-
     void add(Turn turn) {
         waiting.add(turn);
         waitingWeight += turn.entries();
@@ -122,15 +109,9 @@ final class Window {
         waitingWeight -= turn.entries();
     }
 
-    /**
-     * Only a read can show that a bookie works again, so none waits for a place after a failure or a long silence.
-     *
-     * @param stockLogs how many logs a stock broker would read from this bookie at once
-     */
-    boolean hasPlaceFor(Turn turn, int places, int stockLogs, long now) {
-        return failing
-                || (owesResponse && now - silentSince > MAX_PATIENCE)
-                || (interleaving.allows(turn, places) && coldReads.allows(turn, places, stockLogs, now));
+    /** Only a read can show that a bookie works again, so none waits for a place after a failure or a long silence. */
+    boolean hasPlaceFor(Turn turn, int places, long now) {
+        return failing || (owesResponse && now - silentSince > MAX_PATIENCE) || interleaving.allows(turn, places);
     }
 
     /** Whether one more log with large entries would be read at once. */
@@ -228,7 +209,6 @@ final class Window {
         next.sentAt = now;
         next.speed = next.pace.speed();
         interleaving.onSent(next, now);
-        coldReads.onSent(next, now);
         next.testsLimit = weight >= limit.get(share) / (READS + 1);
         if (!owesResponse) {
             owesResponse = true;
@@ -255,7 +235,7 @@ final class Window {
             if (turn.ticket.awaited
                     && !turn.isHedge
                     && turn.pace.isProbeDue(turn.ticket.submittedAt, now)
-                    && coldReads.isCheapToProbe(turn, now)
+                    && turn.isCheapToProbe()
                     && turn.ticket.read instanceof Read.Probed read
                     && probes.mayProbe(read)) {
                 begun.add(probes.begin(turn, read, now));
@@ -342,7 +322,6 @@ final class Window {
                 lateUntil = now + patience() + now - turn.sentAt;
             }
         } else {
-            coldReads.onEnded(turn.ticket.priority);
             interleaving.onFailed(turn.ticket.priority);
         }
         if (result.isServed() && hangs(turn)) {

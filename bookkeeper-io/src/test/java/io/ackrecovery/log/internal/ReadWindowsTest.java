@@ -256,61 +256,17 @@ class ReadWindowsTest {
     }
 
     @Test
-    void aLogWithSmallEntriesBeginsWhenAnEarlierOneEnds() {
-        List<Priority> earlier = logsWithSmallEntries();
-
-        Ticket later = submitSmallEntries(windows.priority(false, LARGE_LOG_BYTES));
-        assertThat(later).matches(Ticket::isUnsent).matches(Ticket::isQueued);
-        assertThat(submitSmallEntries(earlier.get(3)).isUnsent()).isFalse();
-
-        windows.onLedgerEnded(earlier.get(0));
-        assertThat(later.isUnsent()).isFalse();
-    }
-
-    @Test
-    void coordinatorsOtherSizesAndTinyEntriesBeginAtOnce() {
+    void logsWithSmallEntriesBeginAtOnce() {
         logsWithSmallEntries();
 
         List<Ticket> others = List.of(
+                submitSmallEntries(windows.priority(false, LARGE_LOG_BYTES)),
                 submitSmallEntries(windows.priority(true, LARGE_LOG_BYTES)),
                 submitSmallEntries(windows.priority(false, 8 * LARGE_LOG_BYTES)),
                 windows.submit(
                         new TestRead(50, 5_000, 1, "a"), windows.priority(false, LARGE_LOG_BYTES), true, HEDGE_AFTER));
 
         assertThat(others).noneMatch(Ticket::isUnsent);
-    }
-
-    @ParameterizedTest(name = "{0}")
-    @CsvSource({"answers are late, 100, 0, 1", "targets are slow, 1, 250, 0", "all is prompt, 10, 0, 10"})
-    void logsWithSmallEntriesHoldUpTheNextOnlyForAWhile(String cause, int answerMillis, int applyMillis, int seconds) {
-        List<Priority> earlier = logsWithSmallEntries();
-        Ticket later = submitSmallEntries(windows.priority(false, LARGE_LOG_BYTES));
-
-        while (later.isUnsent() && time.nanos() < ofSeconds(60).toNanos()) {
-            earlier.forEach(this::submitSmallEntries);
-            answer("a", ofMillis(answerMillis), Result.COMPLETE);
-            time.advance(ofMillis(applyMillis));
-        }
-
-        assertThat(Duration.ofNanos(time.nanos())).isBetween(ofSeconds(seconds), ofSeconds(seconds + 1));
-    }
-
-    @Test
-    void logsThatWaitForTheirTargetsHoldUpOthersOnlyOnce() {
-        List<Priority> earlier = logsWithSmallEntries();
-        Priority next = windows.priority(false, LARGE_LOG_BYTES);
-        Ticket waiting = submitSmallEntries(next);
-        time.advance(ofMillis(700));
-        assertThat(waiting.isUnsent()).isFalse();
-        answer("a", ofMillis(1), Result.COMPLETE);
-        windows.onLedgerEnded(next);
-
-        time.advance(ofSeconds(4));
-        earlier.forEach(this::submitSmallEntries);
-        answer("a", ofMillis(1), Result.COMPLETE);
-
-        Ticket later = submitSmallEntries(windows.priority(false, LARGE_LOG_BYTES));
-        assertThat(later.isUnsent()).isFalse();
     }
 
     @Test

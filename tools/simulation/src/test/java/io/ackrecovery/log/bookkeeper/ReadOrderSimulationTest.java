@@ -57,7 +57,7 @@ class ReadOrderSimulationTest {
     enum Entries {
         /** Plain records, of which a bookie reads little ahead. */
         TINY(20, 250, 1.1, 0, 0),
-        SMALL(1_000, 2_500, 1.8, 200, 50),
+        SMALL(1_000, 2_500, 1.8, 0, 0),
         LARGE(20_000, 200_000, 1.5, 500, 500);
 
         final int least;
@@ -93,7 +93,7 @@ class ReadOrderSimulationTest {
     enum Targets {
         /** The pauses between the reads of a log are short. */
         TRICKLING(ofMillis(300)),
-        /** After each pause, the next read of a log is cold again. */
+        /** Bookies can evict what they have read ahead during each pause. */
         SLOW(Duration.ofSeconds(4)),
         BLOCKED(LIMIT);
 
