@@ -46,6 +46,9 @@ public final class BatchReads implements AutoCloseable {
 
     private static final Duration DEFAULT_HEDGE_AFTER = Duration.ofMillis(500);
 
+    /** A bookie that takes longer for a batch is so busy that single reads lose little. */
+    private static final Duration MAX_BATCH_WAIT = Duration.ofSeconds(2);
+
     /** Fewer entries are not worth a probe, or the creation of a client. */
     private static final int MIN_ENTRIES = 5;
 
@@ -266,6 +269,28 @@ public final class BatchReads implements AutoCloseable {
     /** The bookie may have been replaced by an older version, so it needs another probe. */
     void onDisconnected(BookieId bookie) {
         bookies.computeIfPresent(bookie, (same, answer) -> answer.getNow(false) ? null : answer);
+    }
+
+    /**
+     * The connections of the second client can fall silent alone, as when a firewall forgets them. So a batch that is not
+     * answered in time ends the batches of its bookie until the next probe.
+     *
+     * @param inTime the answer completes this with true
+     */
+    void watch(BookieId bookie, CompletableFuture<Boolean> inTime, Runnable ifLate) {
+        inTime.completeOnTimeout(false, MAX_BATCH_WAIT.toMillis(), TimeUnit.MILLISECONDS)
+                .thenAccept(isAnswered -> {
+                    if (!isAnswered) {
+                        pause(bookie);
+                        ifLate.run();
+                    }
+                });
+    }
+
+    private void pause(BookieId bookie) {
+        CompletableFuture<Boolean> paused = CompletableFuture.completedFuture(false);
+        bookies.put(bookie, paused);
+        timing.after(settings.batchRecheck().toNanos(), () -> bookies.remove(bookie, paused));
     }
 
     /** Probes the bookie once per {@code batchRecheck}, because it may have been upgraded or restarted. */

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.bookkeeper.client.BKException;
+import org.apache.bookkeeper.client.BKException.Code;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.net.BookieId;
 import org.apache.bookkeeper.proto.BookieClient;
@@ -36,7 +37,7 @@ record ClientLedger(
     @Override
     public void read(BookieId bookie, long[] entryIds, EntryCallback callback) {
         ReadEntryCallback response = (code, ledger, entryId, entry, context) ->
-                callback.onResponse(code, (Long) context, code == BKException.Code.OK ? entry : null);
+                callback.onResponse(code, (Long) context, code == Code.OK ? entry : null);
         boolean sent = execute(client, () -> {
             for (long entryId : entryIds) {
                 client.getClientCtx()
@@ -45,7 +46,7 @@ record ClientLedger(
             }
         });
         for (int i = 0; !sent && i < entryIds.length; i++) {
-            callback.onResponse(BKException.Code.ClientClosedException, entryIds[i], null);
+            callback.onResponse(Code.ClientClosedException, entryIds[i], null);
         }
     }
 
@@ -60,15 +61,23 @@ record ClientLedger(
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public void readBatch(BookieId bookie, long first, int count, int maxBytes, BatchCallback callback) {
         BookKeeper own = batchClient.getNow(Optional.empty()).orElseThrow();
+        // The first answer counts. One that comes too late is only released.
+        CompletableFuture<Boolean> inTime = new CompletableFuture<>();
+        if (own != client) {
+            batches.watch(bookie, inTime, () -> callback.onResponse(Code.BookieHandleNotAvailableException, List.of()));
+        }
         BatchedReadEntryCallback response = (code, ledger, entryId, list, context) -> {
-            if (code == BKException.Code.BookieHandleNotAvailableException) {
+            if (code == Code.BookieHandleNotAvailableException) {
                 batches.onDisconnected(bookie);
             }
-            List<ByteBuf> entries = code == BKException.Code.OK ? take(list) : List.of();
+            List<ByteBuf> entries = code == Code.OK ? take(list) : List.of();
             try {
-                callback.onResponse(code, entries);
+                if (inTime.complete(true)) {
+                    callback.onResponse(code, entries);
+                }
             } finally {
                 entries.forEach(ByteBuf::release);
             }
@@ -79,8 +88,8 @@ record ClientLedger(
             LateBatches.watch(connections, bookie, id);
             connections.batchReadEntries(bookie, id, first, count, bytes, response, null, BookieProtocol.FLAG_NONE);
         };
-        if (!execute(own, send)) {
-            callback.onResponse(BKException.Code.BookieHandleNotAvailableException, List.of());
+        if (!execute(own, send) && inTime.complete(true)) {
+            callback.onResponse(Code.BookieHandleNotAvailableException, List.of());
         }
     }
 
