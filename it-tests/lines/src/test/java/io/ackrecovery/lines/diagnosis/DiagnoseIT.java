@@ -131,6 +131,8 @@ class DiagnoseIT {
 
             assertThat(client.deliveredBeforeNext(consumer)).isEqualTo(range(31, 71));
             Pause.until(() -> heldBack(first) == 0);
+            await("orders", "not_acknowledged");
+            admin().topics().skipAllMessages(topic, "sub");
             assertThat(shell.paste("pulsar-admin ack-recovery diagnose orders --subscription sub"))
                     .contains("Found nothing", "1 of 1 consumers");
         }

@@ -77,8 +77,8 @@ class SkipAndSearchAdviceIT {
         String first = abortOfForgotten("first");
 
         assertThat(shell.paste(first)).contains("is aborted");
-        assertThat(shell.pasteRefused("pulsar-admin ack-recovery skip --topic " + plain))
-                .contains("diagnose")
+        assertThat(shell.paste("pulsar-admin ack-recovery skip --topic " + plain))
+                .contains("stop at lost entries")
                 .doesNotContain("unload");
 
         String damaged = PREFIX + "damaged";
