@@ -132,6 +132,7 @@ class ReplicatedLossIT {
             assertThat(acknowledge(there, 10)).isEqualTo(range(0, 10));
             assertThat(acknowledge(there, 5)).isEqualTo(range(20, 25));
         }
+        assertTheSubscriptionNeedsAReset(topic);
     }
 
     @Test
@@ -162,6 +163,10 @@ class ReplicatedLossIT {
             paste(diagnosis.ofTopic(topic, "messages_lost", "Replicator pulsar.repl.standby"));
             assertThat(acknowledge(there, 5)).isEqualTo(range(20, 25));
         }
+        assertTheSubscriptionNeedsAReset(topic);
+    }
+
+    private static void assertTheSubscriptionNeedsAReset(String topic) throws Exception {
         try (Consumer<Integer> consumer = primary.client().subscribe(topic)) {
             assertThat(acknowledge(consumer, 10)).isEqualTo(range(0, 10));
             paste(diagnosis.ofTopic(topic, "messages_lost", "reset-cursor"));
