@@ -267,7 +267,7 @@ class StoredSkipsIT {
 
     private static void commit(Log log) throws Exception {
         admin.topics().getStats(log.topic());
-        logs.commit(api(), log);
+        logs.commitAcceptingLoss(api(), log);
     }
 
     private static void reload(Log coordinator) throws Exception {
