@@ -166,7 +166,7 @@ class ReplicatedLossIT {
         assertTheSubscriptionNeedsAReset(topic);
     }
 
-    private static void assertTheSubscriptionNeedsAReset(String topic) throws Exception {
+    private void assertTheSubscriptionNeedsAReset(String topic) throws Exception {
         try (Consumer<Integer> consumer = primary.client().subscribe(topic)) {
             assertThat(acknowledge(consumer, 10)).isEqualTo(range(0, 10));
             paste(diagnosis.ofTopic(topic, "messages_lost", "reset-cursor"));
