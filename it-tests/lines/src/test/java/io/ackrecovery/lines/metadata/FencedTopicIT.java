@@ -52,7 +52,8 @@ class FencedTopicIT {
             OperatorShell shell = new OperatorShell(folder, broker.broker().getWebServiceAddress());
             assertThat(DiagnosisResource.commands(finding)).singleElement().satisfies(shell::paste);
             assertThat(TransactionClient.delivered(consumer)).endsWith(TRIMMED);
-            assertThat(diagnosis.get("?topic=" + topic).get("findings")).isEmpty();
+            assertThat(diagnosis.get("?topic=" + topic).findValuesAsText("cause"))
+                    .containsExactly("not_acknowledged");
         }
     }
 
