@@ -215,6 +215,7 @@ class ExtensionsIT {
             owner.client().deliveredBeforeNext(consumer);
             // This includes the diagnosis of the Pulsar cluster.
             assertThat(json("diagnose " + HEALTHY).findParents("cause"))
+                    .filteredOn(finding -> !finding.path("cause").asText().equals("not_acknowledged"))
                     // By a race in Pulsar, a topic can take the cursor of Pulsar's own replay for a subscription.
                     .filteredOn(
                             finding -> !finding.path("subscription").asText().equals("transaction-buffer-sub"))

@@ -8,6 +8,7 @@ import io.ackrecovery.cli.internal.ReportText;
 import io.ackrecovery.cli.internal.TopicEntries;
 import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.LogUnavailable;
+import io.ackrecovery.log.UnexpectedFailure;
 import io.ackrecovery.operations.advice.Advice;
 import io.ackrecovery.operations.advice.BookieAdvice;
 import io.ackrecovery.operations.advice.EmptiedBookieAdvice;
@@ -399,7 +400,9 @@ final class AuditTable {
         if (log.cause() != null && log.cause().isRefusal()) {
             return "access was refused, as with a wrong managedLedgerPassword";
         }
-        if (log.kind() == Kind.topic && log.cause() != null && log.cause().is(LogRefused.class)) {
+        if (log.kind() == Kind.topic
+                && log.cause() != null
+                && (log.cause().is(UnexpectedFailure.class) || log.cause().is(LogRefused.class))) {
             return "see the causes above, and pass --broker-conf if the brokers set " + TopicEntries.SETTING;
         }
         return log.cause() != null
