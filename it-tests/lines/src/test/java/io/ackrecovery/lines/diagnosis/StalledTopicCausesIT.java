@@ -264,8 +264,7 @@ class StalledTopicCausesIT {
 
     /** Does what a decommission does, for the topic's ledgers. */
     private static void replaceDoomedBookies(String topic) throws Exception {
-        String zooKeeper =
-                broker.broker().getConfiguration().getMetadataStoreUrl().replaceFirst("^zk:", "");
+        String zooKeeper = bookies.cluster().bookKeeperUrl().replaceFirst("^zk:", "");
         BookKeeperAdmin recovery = new BookKeeperAdmin(
                 new ClientConfiguration().setMetadataServiceUri("zk+null://" + zooKeeper + "/ledgers"));
         try {

@@ -22,6 +22,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.it.support.Coordinators;
 import io.ackrecovery.it.support.HangingResource;
 import io.ackrecovery.it.support.LogLines;
+import io.ackrecovery.it.support.MetadataLayout;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.ZooKeeperRelay.Write;
@@ -47,14 +48,12 @@ import org.apache.pulsar.common.protocol.schema.PostSchemaPayload;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Like {@link LostAnswersIT}, after lost disks. A repair must also report each loss, because a second one finds none. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-@Tag("layout")
 class LostRepairAnswersIT {
 
     @RegisterExtension
@@ -65,7 +64,8 @@ class LostRepairAnswersIT {
 
     @BeforeAll
     static void start() throws Exception {
-        bookies = new DoomedBookies(conf -> {
+        // The relay sees the writes of BookKeeper only on the broker's own connection.
+        bookies = new DoomedBookies(MetadataLayout.ONE_STORE, conf -> {
             ANSWERS.configure(conf);
             conf.setBrokerEntryMetadataInterceptors(Set.of(AppendIndexMetadataInterceptor.class.getName()));
         });

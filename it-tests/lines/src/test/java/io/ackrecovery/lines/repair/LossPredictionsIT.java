@@ -237,7 +237,7 @@ class LossPredictionsIT {
         try (JavaProcess audit = JavaProcess.ackRecovery(
                 folder,
                 "audit",
-                "--metadata-url=" + broker.broker().getConfiguration().getMetadataStoreUrl(),
+                bookies.cluster().connectOption(folder),
                 "--connect-timeout=1m",
                 "--hanging-after=0s",
                 "--confirm-after=0s",

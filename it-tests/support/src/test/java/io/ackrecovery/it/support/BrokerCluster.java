@@ -328,7 +328,7 @@ public final class BrokerCluster implements AutoCloseable {
         return brokersStore == null ? bookKeeperUrl() : brokersStore.url("");
     }
 
-    private String bookKeeperUrl() {
+    public String bookKeeperUrl() {
         return oxia != null ? oxia.ofBookKeeper() : "zk:127.0.0.1:" + ensemble.getZookeeperPort();
     }
 
