@@ -57,7 +57,6 @@ class ClusterIT {
     private BookieTap tap;
     private final List<List<String>> logs = List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     private final Map<Integer, Long> ends = new HashMap<>();
-    private long frozenAt = Long.MIN_VALUE;
 
     @BeforeEach
     void start() throws Exception {
@@ -146,8 +145,8 @@ class ClusterIT {
     }
 
     /**
-     * Simulates a machine that freezes: the process is suspended and removed from the cluster, then resumes and finds another governor.
-     * The permits of its suspended attempts expire, and go to others.
+     * Simulates a machine that freezes: the process is suspended and removed from the cluster, then resumes and finds another governor. On a busy
+     * machine, the attempts that were suspended are counted next to those that have replaced them.
      */
     @Test
     @Tag("weekly")
@@ -158,7 +157,6 @@ class ClusterIT {
                 .atMost(Duration.ofMinutes(1))
                 .until(() -> nodes.events().recovered() > 10);
         nodes.signal(0, "STOP");
-        frozenAt = System.nanoTime();
         nodes.awaitMembers(1, 2);
         Pause.of(Duration.ofSeconds(5));
         nodes.signal(0, "CONT");
@@ -249,9 +247,7 @@ class ClusterIT {
                 seen.count(),
                 seen.maxConcurrent(),
                 perSecond(events, over));
-        assertThat(attempts.suspended(logs.get(0), frozenAt).maxConcurrent())
-                .as("first attempts and retries")
-                .isLessThanOrEqualTo(2 * CAP);
+        assertThat(attempts.maxConcurrent()).as("first attempts and retries").isLessThanOrEqualTo(2 * CAP);
         // Every request at the bookies belongs to an attempt counted above. The last call of a stalled attempt
         // continues after its end.
         assertThat(unmatched).as("requests without a call").isEmpty();

@@ -43,16 +43,6 @@ public final class Attempts {
         return max;
     }
 
-    /** As if the attempts of these logs that ran at that time had ended then. */
-    public Attempts suspended(Collection<String> logs, long at) {
-        return new Attempts(byLog.values().stream()
-                .flatMap(List::stream)
-                .map(attempt -> logs.contains(attempt.log()) && attempt.covers(at, 0)
-                        ? new Attempt(attempt.log(), attempt.from(), at)
-                        : attempt)
-                .toList());
-    }
-
     /** Logs that had two concurrent attempts. */
     public Set<String> withConcurrentAttempts() {
         Map<String, Integer> open = new HashMap<>();
