@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.it.support.Coordinators;
 import io.ackrecovery.it.support.HangingResource;
 import io.ackrecovery.it.support.Interception;
+import io.ackrecovery.it.support.MetadataLayout;
 import io.ackrecovery.it.support.OperatorShell;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.TransactionClient;
@@ -278,7 +279,8 @@ class RepairRestartIT {
 
     @Test
     void theFunctionsWorkerStartsAfterARepairWithoutIt() throws Exception {
-        try (DoomedBookies bookies = new DoomedBookies()) {
+        // Pulsar's worker cannot parse the address of a store for BookKeeper alone.
+        try (DoomedBookies bookies = new DoomedBookies(MetadataLayout.ONE_STORE, conf -> {})) {
             String topic = bookies.newTopic("public/worker");
             bookies.restart(conf -> conf.setFunctionsWorkerEnabled(true));
             bookies.commit(topic, 0);
