@@ -14,6 +14,12 @@ public final class Positions {
         return position == null ? LogPosition.EARLIEST : new LogPosition(position.getLedgerId(), position.getEntryId());
     }
 
+    /** Parses {@code LEDGER:ENTRY}, as in Pulsar's statistics. */
+    public static LogPosition parse(String text) {
+        String[] ids = text.split(":", 2);
+        return new LogPosition(Long.parseLong(ids[0]), Long.parseLong(ids[1]));
+    }
+
     public static Position toManagedLedger(LogPosition position) {
         return PositionFactory.create(position.ledgerId(), position.entryId());
     }

@@ -6,6 +6,7 @@ import io.ackrecovery.admin.recoveries.TopicLoss;
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.bookkeeper.Positions;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.operations.advice.CursorAdvice;
 import io.ackrecovery.operations.advice.SkipAdvice;
@@ -79,7 +80,7 @@ record TopicSkips(PulsarService broker, GapTimeSearches times) {
         // The entries for which a diagnosis prints the skip come first, so that no others displace them.
         return Stream.of(
                         positions(stops.stream().filter(entry -> entry.skip() == CursorAdvice.Skip.POSSIBLE)),
-                        Stream.ofNullable(partition.stopsNew()).map(TopicSkips::parse),
+                        Stream.ofNullable(partition.stopsNew()).map(Positions::parse),
                         positions(stops.stream()))
                 .flatMap(each -> each)
                 .distinct()
@@ -90,12 +91,6 @@ record TopicSkips(PulsarService broker, GapTimeSearches times) {
     private static Stream<LogPosition> positions(Stream<TopicFacts.Unreadable> entries) {
         return entries.map(entry -> new LogPosition(entry.ledger(), entry.entry()))
                 .sorted();
-    }
-
-    private static LogPosition parse(String position) {
-        int colon = position.indexOf(':');
-        return new LogPosition(
-                Long.parseLong(position.substring(0, colon)), Long.parseLong(position.substring(colon + 1)));
     }
 
     private CompletableFuture<Optional<TopicLoss>> at(PersistentTopic topic, LogPosition entry) {

@@ -2,6 +2,7 @@ package io.ackrecovery.pulsar.operations.repair;
 
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.bookkeeper.Positions;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.log.internal.loss.StoredLosses;
@@ -130,7 +131,7 @@ record ReaderCheck(Survey survey, PulsarClient client, PulsarAdmin admin, Map<St
             if (cursor == null) {
                 throw failure("the broker has not opened subscription " + name);
             }
-            cursors.put(name, positionOf(cursor.readPosition));
+            cursors.put(name, Positions.parse(cursor.readPosition));
         }
         return cursors;
     }
@@ -159,7 +160,7 @@ record ReaderCheck(Survey survey, PulsarClient client, PulsarAdmin admin, Map<St
 
     private void noteOpenTransaction(String topic, LogPosition end) {
         TransactionBufferStats buffer = Work.await(admin.transactions().getTransactionBufferStatsAsync(topic));
-        if (buffer.ongoingTxnSize > 0 && end.isAfter(positionOf(buffer.maxReadPosition))) {
+        if (buffer.ongoingTxnSize > 0 && end.isAfter(Positions.parse(buffer.maxReadPosition))) {
             unchecked.put(topic, RepairAdvice.forHeldBack(topic));
         }
     }
@@ -219,7 +220,7 @@ record ReaderCheck(Survey survey, PulsarClient client, PulsarAdmin admin, Map<St
             CursorStats cursor = Work.await(admin.topics().getInternalStatsAsync(reader.getTopic()))
                     .cursors
                     .get(((ReaderImpl<?>) reader).getConsumer().getSubscription());
-            hasSentAll = cursor != null && positionOf(cursor.readPosition).isAfter(lastMessage(reader));
+            hasSentAll = cursor != null && Positions.parse(cursor.readPosition).isAfter(lastMessage(reader));
         }
         return Work.await(next);
     }
@@ -232,12 +233,6 @@ record ReaderCheck(Survey survey, PulsarClient client, PulsarAdmin admin, Map<St
 
     private static LogPosition before(LogPosition entry) {
         return new LogPosition(entry.ledgerId(), Math.max(0, entry.entryId()) - 1);
-    }
-
-    /** Parses a position in Pulsar's statistics. */
-    private static LogPosition positionOf(String text) {
-        String[] ids = text.split(":", 2);
-        return new LogPosition(Long.parseLong(ids[0]), Long.parseLong(ids[1]));
     }
 
     private static CompletionException failure(String reason) {
