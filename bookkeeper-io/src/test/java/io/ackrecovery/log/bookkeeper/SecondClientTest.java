@@ -80,8 +80,9 @@ class SecondClientTest {
         Channel channel = (Channel) FieldUtils.readField(connection, "channel", true);
         if (fault == Fault.REFUSED) {
             try (ServerSocket closed = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-                BookieSocketAddress nobody = new BookieSocketAddress("127.0.0.1", closed.getLocalPort());
-                FieldUtils.writeField(connection, "bookieAddressResolver", (BookieAddressResolver) id -> nobody, true);
+                BookieSocketAddress unusedPort = new BookieSocketAddress("127.0.0.1", closed.getLocalPort());
+                FieldUtils.writeField(
+                        connection, "bookieAddressResolver", (BookieAddressResolver) id -> unusedPort, true);
             }
             channel.close().sync();
             return;
